@@ -13,7 +13,6 @@
 package explore
 
 import (
-	"context"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/search"
@@ -28,14 +27,14 @@ import (
 // If the environment variable FAKEKAFKA_REPLAY holds a schedule, Run tries only that one.
 func Run(t testing.TB, s Scenario) {
 	t.Helper()
-	search.RequirePass(t, search.InTest(context.Background(), s.internal(t)))
+	search.RequirePass(t, search.InTest(s.internal(t)))
 }
 
 // Search is like [Run] but returns the report and does not fail the test for what it finds.
 // It still fails the test if the scenario is invalid or fails without any fault.
 func Search(t testing.TB, s Scenario) *Report {
 	t.Helper()
-	return publicReport(search.InTest(context.Background(), s.internal(t)))
+	return publicReport(search.InTest(s.internal(t)))
 }
 
 // Replay runs the scenario with one schedule, in the form that a failure prints. It fails the test
@@ -44,7 +43,7 @@ func Replay(t testing.TB, s Scenario, schedule string) {
 	t.Helper()
 	c := s.internal(t)
 	c.Replay = mustParse(t, schedule)
-	search.RequirePass(t, search.InTest(context.Background(), c))
+	search.RequirePass(t, search.InTest(c))
 }
 
 func mustParse(t testing.TB, text string) schedule.Schedule {

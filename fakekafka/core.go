@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"cmp"
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
@@ -113,14 +114,9 @@ func (clusterTest) Pattern(record any) match.Pattern { return record.(Record).pa
 
 func (clusterTest) View(topic any) match.Topic { return topic.(*TopicHandle).view() }
 
-func (t clusterTest) FailCommits(tb testing.TB, err error, group, topic string) {
-	tb.Helper()
-	fatalIfError(tb, t.k.Group(group).Only(topic).explainCommit(err))
-}
-
-func (t clusterTest) FailMembers(tb testing.TB, err error, group string, names []string) {
-	tb.Helper()
-	fatalIfError(tb, t.k.Group(group).explainMembers(err, len(names), names...))
+func (t clusterTest) Explain(w diagnose.Wait, topic string) (ends, state []string) {
+	ends, causes, instances := t.k.diagnoseWait(w, t.k.Group(w.Group).Only(topic).topics()).Explain(w)
+	return ends, slices.Concat(causes, instances.Lines())
 }
 
 func (t clusterTest) ProduceAborted(topic string, record any) error {

@@ -1,48 +1,82 @@
 package servicetest
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the waits and checks for a trial's group. An instance may have any number of members.
+// This file has the waits and checks for a testbed's group. An instance may have any number of members.
 
-func (r *trial) needMembers() {
-	if !r.joins {
-		r.t.Skipf("the service commits to group %s, but does not join it", r.Group)
+func (b *testbed) needMembers() {
+	if !b.profile.joins {
+		b.t.Skipf("the service commits to group %s, but does not join it", b.service.Group)
 	}
 }
 
-func (r *trial) failGroup(names []string, format string, args ...any) {
-	core.Of(r.k).FailMembers(r.t, fmt.Errorf(format, args...), r.Group, names)
+// failGroup stops the run, because the group of these instances does not work. why may be nil.
+func (b *testbed) failGroup(names []string, why *giveUp, format string, args ...any) {
+	p := &report.Problem{Kind: verdict.Unstable, Headline: fmt.Sprintf(format, args...)}
+	b.reportWait(p, nil, diagnose.Wait{For: diagnose.Members, Size: len(names), Named: names}, why)
+}
+
+// awaitFetching waits until each owner has a position, so that it gets all later input.
+func (b *testbed) awaitFetching() {
+	ctx, cancel := context.WithTimeout(context.Background(), b.timeouts.Long)
+	defer cancel()
+	fetching := make(chan error, 1)
+	go func() { fetching <- b.g.Only(b.service.In).Fetching(ctx) }()
+	why := b.poll(func() wait.Sample { return wait.Sample{Met: len(fetching) > 0} })
+	if why == nil && <-fetching != nil {
+		why = &giveUp{waited: b.timeouts.Long}
+	}
+	if why != nil {
+		b.failGroup([]string{"a"}, why, "wanted a stable group that fetches every partition of %s", b.service.In)
+	}
+}
+
+// checkLeft notes an instance that has stopped without leaving the group.
+func (b *testbed) checkLeft(name string) {
+	res := inject.Capture{TB: b.t}.Run(func(t testing.TB) { b.g.RequireLeft(t, name) })
+	if res.Failure != nil && !b.hasNoted(verdict.NotLeft) {
+		p := &report.Problem{Kind: verdict.NotLeft}
+		p.SetMessage(res.Failure.Text)
+		b.report(p, nil)
+	}
 }
 
 // settle waits until the instances share the group, and have handled input in every partition without
 // another rebalance.
-func (r *trial) settle(names ...string) { r.settleFor(0, names...) }
+func (b *testbed) settle(names ...string) { b.settleFor(0, names...) }
 
 // settleFor is like settle, but the group must then stay stable for d.
-func (r *trial) settleFor(d time.Duration, names ...string) {
-	first := r.g.State().Epoch
+func (b *testbed) settleFor(d time.Duration, names ...string) {
+	first := b.g.State().Epoch
 	for {
-		epoch := r.awaitMembers(first, names)
-		r.ledger.SendToAll(1)
-		r.awaitResults()
+		epoch := b.awaitMembers(first, names)
+		b.input.SendToAll(1)
+		b.awaitResults()
 		hasChanged := func() bool {
-			s := r.g.State()
+			s := b.g.State()
 			return s.Epoch != epoch || !groupstate.Settled(s)
 		}
-		if !r.linger(d, hasChanged) {
+		if !b.linger(d, hasChanged) {
 			return
 		}
 	}
@@ -50,76 +84,83 @@ func (r *trial) settleFor(d time.Duration, names ...string) {
 
 // awaitMembers waits for a stable group in which each instance has a member, and returns its epoch.
 // Output does not extend this wait, because a group can work between endless rebalances.
-func (r *trial) awaitMembers(firstEpoch int32, names []string) int32 {
+func (b *testbed) awaitMembers(firstEpoch int32, names []string) int32 {
 	const spareRebalances, perMember = 10, 4
 	var s fakekafka.GroupState
-	fail := func(why string) {
+	fail := func(why *giveUp, state string) {
 		for _, m := range s.Members {
 			if s.State == groupstate.PreparingRebalance && m.ParkedIn == "" {
-				why += "; the rebalance waits for " + display.Name(m.ClientID) + " to rejoin"
+				state += fmt.Sprintf("; the rebalance waits for instance %q to rejoin", display.Bounded(m.ClientID))
 				break
 			}
 		}
-		r.failGroup(names, "wanted a stable group with %s; after %s, %s",
-			strings.Join(names, " and "), textfmt.Count(int(s.Epoch-firstEpoch), "rebalance"), why)
+		b.failGroup(names, why, "wanted a stable group with %s; after %s, %s",
+			strings.Join(names, " and "), textfmt.Count(int(s.Epoch-firstEpoch), "rebalance"), state)
 	}
-	why := r.poll(func() wait.Sample {
-		s = r.g.State()
-		r.maxMembers = max(r.maxMembers, len(s.Members))
-		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*r.maxMembers {
-			fail("the group is still rebalancing")
+	why := b.poll(func() wait.Sample {
+		s = b.g.State()
+		b.maxMembers = max(b.maxMembers, len(s.Members))
+		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*b.maxMembers {
+			fail(nil, "the group is still rebalancing")
 		}
 		isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
 		return wait.Sample{Met: groupstate.Settled(s) && !slices.ContainsFunc(names, isAbsent)}
 	})
-	if why != "" {
-		fail(why)
+	if why != nil {
+		fail(why, fmt.Sprintf("it is %s with %s", cmp.Or(s.State, "absent"), textfmt.Count(len(s.Members), "member")))
 	}
 	return s.Epoch
 }
 
 // requireRejoins fails instances that leave the group at every rebalance. Each return starts the next
 // rebalance, so such a group settles only if they happen to return together.
-func (r *trial) requireRejoins(names ...string) {
+func (b *testbed) requireRejoins(names ...string) {
 	const repeats = 3
 	leaves := func() int {
-		return len(slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool { return e.Kind != groups.EventLeft }))
+		return len(slices.DeleteFunc(b.g.History(), func(e fakekafka.Event) bool { return e.Kind != groups.EventLeft }))
 	}
 	for n, before := 0, 0; leaves() > before; n++ {
 		if n == repeats {
-			r.failGroup(names, "wanted a stable group with %s; they leave it at every rebalance, and each return starts another",
+			b.failGroup(names, nil, "wanted a stable group with %s; they leave it at every rebalance, and each return starts another",
 				strings.Join(names, " and "))
 		}
 		before = leaves()
-		_ = r.g.Rebalance()
-		r.settle(names...)
+		_ = b.g.Rebalance()
+		b.settle(names...)
 	}
 }
 
+// owners returns the sorted names of the instances that own a partition with input.
+func (b *testbed) owners() []string {
+	return slices.Compact(slices.Sorted(maps.Values(b.checker.Owners())))
+}
+
 // working returns the preferred instance, or another one if that is a standby without input.
-func (r *trial) working(preferred string) string {
-	if owners := r.ledger.Owners(); len(owners) == 1 && r.apps[owners[0]] != nil {
+func (b *testbed) working(preferred string) string {
+	if owners := b.owners(); len(owners) == 1 && b.apps[owners[0]] != nil {
 		return owners[0]
 	}
 	return preferred
 }
 
 // staysByDesign reports whether an instance is not meant to leave the group when it stops.
-func (r *trial) staysByDesign(name string) bool {
-	s := r.g.State()
+func (b *testbed) staysByDesign(name string) bool {
+	s := b.g.State()
 	isStatic := func(m fakekafka.MemberState) bool { return m.InstanceID != "" }
 	return groupstate.IsStreams(s) || slices.ContainsFunc(display.MembersNamed(s, name), isStatic)
 }
 
 // requireRecovery ends a deployment. The group must have recovered without a timeout, and the service
 // must handle more input instead of parking it.
-func (r *trial) requireRecovery() {
-	for _, e := range r.g.History() {
+func (b *testbed) requireRecovery() {
+	for _, e := range b.g.History() {
 		// A static member expires by design if its instance takes longer to restart than its session lasts.
-		if e.Kind == groups.EventExpired && r.apps[e.ClientID] != nil && e.InstanceID == "" {
-			r.failGroup(nil, "a member of %s expired without any fault: %s", e.ClientID, e.Cause)
+		// So does a member that has not left, which is already a problem.
+		isUnexpected := e.InstanceID == "" && !b.hasNoted(verdict.NotLeft)
+		if e.Kind == groups.EventExpired && b.apps[e.ClientID] != nil && isUnexpected {
+			b.failGroup(nil, nil, "a member of instance %q expired without any fault: %s", e.ClientID, e.Cause)
 		}
 	}
-	r.ledger.ForbidParking()
-	r.ledger.SendToAll(1)
+	b.checker.ForbidParking()
+	b.input.SendToAll(1)
 }

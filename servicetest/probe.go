@@ -2,105 +2,136 @@ package servicetest
 
 import (
 	"cmp"
+	"maps"
 	"runtime"
 	"slices"
-	"sync/atomic"
+	"strings"
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/run/cputime"
-	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// A profile is what a first run has shown about the service. It sizes the workloads.
-type profile struct {
-	startup   time.Duration // from the start to the first result
-	latency   time.Duration // from a single input to its result
-	commitLag time.Duration // from the first result to its commit
-	perRecord time.Duration // what each further input adds to latency
-
-	batch int // the most inputs that a subtest sends at once, however slow the service is
-
-	joins         bool // it is a member of the group, and does not assign partitions itself
-	transactional bool
-	parallel      int // how many instances may run at once
+// knowledge is what an undisturbed run has shown about the results of the service. It does not change
+// once other runs read it, so that their verdicts do not depend on timing.
+type knowledge struct {
+	invalid   map[int]bool          // see verdict.Contract.Invalid
+	problems  map[verdict.Kind]bool // that lose nothing
+	stopFails bool                  // a graceful stop would end each run before its verdict
 }
 
-// inputFor returns how many inputs the service handles in d, within bounds.
-func (p *profile) inputFor(d time.Duration, minimum, maximum int) int {
-	return min(max(int(d/max(p.perRecord, 1)), minimum), maximum)
+// with adds what a testbed has seen.
+func (k knowledge) with(b *testbed) knowledge {
+	invalid, problems := map[int]bool{}, map[verdict.Kind]bool{}
+	maps.Copy(invalid, k.invalid)
+	maps.Copy(invalid, b.checker.Invalid())
+	maps.Copy(problems, k.problems)
+	for _, p := range b.noted {
+		problems[p.Kind] = true
+	}
+	return knowledge{invalid, problems, k.stopFails}
 }
 
-// probe returns an error unless the service can start, handle one record and stop. It sets the profile.
-func (s *suite) probe(t *testing.T) error {
-	var measuring, stalled atomic.Bool
+// probe sends the first records, reports their problems, and sets the fields of the suite. It returns
+// false unless the first record has got its result.
+func (s *suite) probe() bool {
+	var p profile
+	var probed *testbed // set once the first record has its result
+	stalled := false
+	first := subtest{name: "the probe", event: none, play: func(b *testbed) {
+		p.measureStart(b)
+		probed = b
+		p.measureCommit(b)
+		stalled = !p.measurePace(b) || !sendInvalid(b, p)
+		if stalled { // a subtest reports that, after the full wait
+			b.t.SkipNow()
+		}
+	}}
 	_, cpuBefore := cputime.Used()
-	err := search.Once(s.searchOf(t, func(r *trial) {
-		r.handleFirstRecord(&s.profile)
-		measuring.Store(true)
-		if !r.measure(&s.profile) {
-			stalled.Store(!r.t.Failed())
-			r.t.FailNow()
-		}
-		measuring.Store(false)
-	}))
-	switch {
-	case !measuring.Load() && err != nil:
-		return err
-	case stalled.Load():
-		t.Log("servicetest: cannot measure the pace of the service, because it stalled after its first record")
-	default:
-		s.laterFailure = err
-	}
-	s.timeouts.Short = max(s.timeouts.Short, 2*(s.latency+time.Duration(s.batch)*s.perRecord), 2*s.commitLag)
-	s.timeouts.Long = max(s.timeouts.Long, s.timeouts.Short) + 2*s.startup
-
-	// Too many children that are expensive to start, such as JVMs, would starve each other.
-	const cpuPerCore, maxParallel = 4 * time.Second, 16
+	o := s.onCluster(s.ctx, s.t, first, false)
 	_, cpu := cputime.Used()
-	s.parallel = min(1+runtime.GOMAXPROCS(0)*int(cpuPerCore/max(cpu-cpuBefore, time.Millisecond)), maxParallel)
-	if s.Reset != nil || s.Stored != nil {
-		s.parallel = 1
+	if probed != nil {
+		s.known = s.known.with(probed)
+		s.known.stopFails = probed.isStopping && slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == verdict.Other })
+		s.setPace(p, cpu-cpuBefore)
 	}
-	return nil
+	s.print(s.t, first, o.problems)
+	switch {
+	case o.skipped && !stalled:
+		s.t.Skip(strings.Join(o.log, "\n"))
+	case probed == nil:
+		return false
+	case !testing.Verbose(): // a failure must come first
+	case stalled:
+		s.t.Log("servicetest: cannot measure the pace of the service, because it stalled after its first record")
+	}
+	s.logPace()
+	return true
 }
 
-func (r *trial) handleFirstRecord(p *profile) {
-	r.ledger.CheckOutputs(sampleSize)
-	r.commitFirstOffsets()
-	r.sendOne()
+// setPace sets the profile and the limits. cpu is the time that the probe's child processes have used.
+func (s *suite) setPace(p profile, cpu time.Duration) {
+	// Too many children that are expensive to start, such as JVMs, would starve each other.
+	const cpuPerCore, maxInstances = 4 * time.Second, 16
+	const maxStores = 4 // a database limits its connections
+	p.instances = min(1+runtime.GOMAXPROCS(0)*int(cpuPerCore/max(cpu, time.Millisecond)), maxInstances)
+	if s.whyInTurn() != "" {
+		p.instances = 1
+	}
+	if s.service.Setup != nil {
+		s.clusters = make(chan struct{}, maxStores)
+	}
+	s.profile = p
+	s.timeouts.Short = max(s.timeouts.Short, 2*(p.latency+time.Duration(p.batch)*p.perRecord), 2*p.commitLag)
+	s.timeouts.Long = max(s.timeouts.Long, s.timeouts.Short) + 2*p.startup
+}
+
+func (p *profile) measureStart(b *testbed) {
+	outputs := verdict.New(b.contract)
+	for i := range sampleSize {
+		b.check(outputs.Sent(b.input.Expected(i)))
+	}
+	b.commitFirstOffsets()
+	b.sendOne()
 	p.startup = timed(func() {
-		r.start("a")
-		r.awaitResults()
+		b.event("one instance had started, and nothing was disturbed")
+		b.start("a")
+		b.awaitResults()
 	})
-	p.commitLag = timed(func() {
-		// With only one record, a commit that is one short would look like no commit.
-		if !r.linger(3*time.Second/2, r.ledger.DoneSoFar()) {
-			r.ledger.SendToAll(1)
-		}
-		r.awaitDone()
-	})
-	round, _ := r.ledger.Round()
+	p.latency = p.startup
+	round, _ := b.input.Round()
 	p.batch = max(2*round, minBacklog)
-	p.joins = slices.ContainsFunc(r.g.History(), func(e fakekafka.Event) bool { return e.Kind == groups.EventJoined })
-	p.transactional = r.k.Requests(fakekafka.EndTxn).Count() > 0
+	p.joins = slices.ContainsFunc(b.g.History(), func(e fakekafka.Event) bool { return e.Kind == groups.EventJoined })
+	p.requests = b.observer.Settings()
 }
 
-// measure times growing amounts of input, until the time clearly depends on the amount. It returns false
-// if the service stalls. A subtest reports that, so these waits can be brief.
-func (r *trial) measure(p *profile) bool {
-	p.latency = p.startup
+func (p *profile) measureCommit(b *testbed) {
+	lag := timed(func() {
+		// With only one record, a commit that is one short would look like no commit.
+		if !b.linger(3*time.Second/2, b.doneSoFar()) {
+			b.input.SendToAll(1)
+		}
+		b.awaitDone()
+	})
+	if !b.hasNoted(verdict.Uncommitted) {
+		p.commitLag = lag
+	}
+	p.transactional = b.k.Requests(fakekafka.EndTxn).Count() > 0
+}
+
+// measurePace times growing amounts of input, until the time clearly depends on the amount. It returns
+// false if the service stalls.
+func (p *profile) measurePace(b *testbed) bool {
 	for _, n := range []int{1, 4, 32} {
-		r.sendOne()
-		r.ledger.Send(n - 1)
-		limit := 2*time.Second + time.Duration(min(n, 4))*p.startup
-		r.timeouts = wait.Timeouts{Short: limit, Long: limit}
+		b.sendOne()
+		b.input.Send(n - 1)
 		began := time.Now()
-		if r.pollInput(r.ledger.HandledSoFar()) != "" {
+		if !p.awaitBriefly(b, n) {
 			p.perRecord = cmp.Or(p.perRecord, min(p.startup, time.Second))
 			return false
 		}
@@ -115,6 +146,31 @@ func (r *trial) measure(p *profile) bool {
 		}
 	}
 	return true
+}
+
+// sendInvalid sends the input that Backlog gets, to show which of it the service parks. It returns false
+// if the service stalls.
+func sendInvalid(b *testbed, p profile) bool {
+	defer b.checker.IgnoreCommits() // the end of the probe need not wait for a commit timer
+	if len(b.contract.DeadLetters) == 0 {
+		return true
+	}
+	b.input.SendAllBelow(p.backlog())
+	if !p.awaitBriefly(b, p.backlog()) {
+		return false
+	}
+	if slices.ContainsFunc(b.checker.Inputs(), func(in *verdict.Input) bool { return !in.HasResult() }) {
+		b.awaitDone() // only its commit shows that an input will get no dead letter
+	}
+	return true
+}
+
+// awaitBriefly waits for the results of n inputs, and reports whether they came.
+func (p *profile) awaitBriefly(b *testbed, n int) bool {
+	defer func(usual wait.Timeouts) { b.timeouts = usual }(b.timeouts)
+	limit := 2*time.Second + time.Duration(min(n, 4))*p.startup
+	b.timeouts = wait.Timeouts{Short: limit, Long: limit}
+	return b.pollInput(b.handledSoFar()) == nil
 }
 
 func timed(fn func()) time.Duration {

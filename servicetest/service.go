@@ -11,18 +11,20 @@ package servicetest
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/internal/search/promise"
 )
 
 // Service describes a service that consumes one topic and commits its offsets to a group. It needs
-// Start, Group, In and Input. It also needs Out with Output, or Stored, or both.
+// Start, Group, In and Input. It also needs Out with Output, or Stored, or both. Setup can provide the
+// functions among these.
 //
-// Its functions are called concurrently for different clusters, unless Reset or Stored is set. They
-// must report failures to the t that they receive.
+// Its functions are called concurrently for different clusters, unless Reset or Stored is set outside
+// Setup. They must report failures to the t that they receive.
 type Service struct {
 	// Options configure each cluster, and must create the topic In. [fakekafka.WaitLimit] is how long
 	// a working service may make no progress; the default is 12 seconds. Each cluster gets its own copy
@@ -52,8 +54,14 @@ type Service struct {
 	// invalid input. It must be a pure function of i, and no record may fit two matchers.
 	Output func(i int) []fakekafka.Record
 
-	// Reset, if set, is called for each new cluster before any input or instance. It creates or empties
-	// the service's database.
+	// Setup, if set, is called for each new cluster before any input or instance. It creates what belongs
+	// to that cluster alone, such as a database, an HTTP server or a schema registry. s is a copy of the
+	// Service, in which Options, Reset and Setup are nil. Setup may set its Start, Stored, Input and Output,
+	// and must change no other field. At most four clusters run at once.
+	Setup func(t testing.TB, k *fakekafka.Cluster, s *Service)
+
+	// Reset, if set, is called for each new cluster before Setup. It empties a database that all clusters
+	// share, so the subtests run one at a time. Prefer Setup.
 	Reset func(t testing.TB, k *fakekafka.Cluster)
 
 	// Stored, if set, returns how many effects of input i the database has, and how many it should
@@ -71,26 +79,34 @@ type Service struct {
 // sampleSize is how many inputs are examined in a search for one of a certain kind.
 const sampleSize = 1000
 
+// validate leaves the functions to forCluster if Setup may still set them.
 func (s *Service) validate() error {
-	topics := append(s.deadLetters(), s.In, s.Out)
-	slices.Sort(topics)
+	deadLetters, err := promise.DeadLetterTopics(s.DeadLetter)
 	switch {
-	case s.Start == nil:
-		return errors.New("Service.Start is nil")
 	case s.Group == "":
 		return errors.New("Service.Group is empty")
 	case s.In == "":
 		return errors.New("Service.In is empty")
+	case err != nil:
+		return errors.New("Service.DeadLetter has an empty name")
+	case s.In == s.Out || slices.Contains(deadLetters, s.In) || slices.Contains(deadLetters, s.Out):
+		return errors.New("Service.In, Service.Out and Service.DeadLetter must be different topics")
+	case s.Setup == nil:
+		return s.validateFunctions()
+	}
+	return nil
+}
+
+func (s *Service) validateFunctions() error {
+	switch {
+	case s.Start == nil:
+		return errors.New("Service.Start is nil")
 	case s.Input == nil:
 		return errors.New("Service.Input is nil")
 	case (s.Out == "") != (s.Output == nil):
 		return errors.New("Service.Out and Service.Output must be set together")
 	case s.Out == "" && s.Stored == nil:
 		return errors.New("there is nothing to check: set Service.Out and Service.Output, or Service.Stored")
-	case slices.Contains(s.deadLetters(), ""):
-		return errors.New("Service.DeadLetter has an empty name")
-	case len(slices.Compact(topics)) < len(topics):
-		return errors.New("Service.In, Service.Out and Service.DeadLetter must be different topics")
 	case s.Ordered && s.Out == "":
 		return errors.New("cannot check Service.Ordered without Service.Out")
 	case s.Ordered && !s.repeatsAKey():
@@ -99,11 +115,35 @@ func (s *Service) validate() error {
 	return nil
 }
 
-func (s *Service) deadLetters() []string {
-	if s.DeadLetter == "" {
-		return nil
+// forCluster calls Reset and Setup, and returns the description of the service on a new cluster.
+func (s Service) forCluster(t testing.TB, k *fakekafka.Cluster) (Service, error) {
+	if s.Reset != nil {
+		s.Reset(t, k)
 	}
-	return textfmt.SplitTrimmed(s.DeadLetter, ",")
+	setup := s.Setup
+	if setup == nil {
+		return s, nil
+	}
+	s.Options, s.Reset, s.Setup = nil, nil, nil
+	own := s
+	setup(t, k, &own)
+	before, after := reflect.ValueOf(s), reflect.ValueOf(own)
+	for i := range before.NumField() {
+		name := before.Type().Field(i).Name
+		maySet := slices.Contains([]string{"Start", "Stored", "Input", "Output"}, name)
+		if !maySet && !reflect.DeepEqual(before.Field(i).Interface(), after.Field(i).Interface()) {
+			return s, fmt.Errorf("Service.Setup has changed Service.%s; it may set only Start, Stored, Input and Output", name)
+		}
+	}
+	if err := own.validateFunctions(); err != nil {
+		return s, fmt.Errorf("after Service.Setup: %w", err)
+	}
+	return own, nil
+}
+
+func (s *Service) deadLetters() []string {
+	topics, _ := promise.DeadLetterTopics(s.DeadLetter) // validate returns the error
+	return topics
 }
 
 func (s *Service) repeatsAKey() bool {

@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"context"
 	"fmt"
 	"testing"
 
@@ -40,13 +41,52 @@ func TestInvalidService(t *testing.T) {
 			s.Reset = func(_ testing.TB, k *fakekafka.Cluster) { k.Topic("in").Produce(fakekafka.V("old")) }
 		},
 		"Start must return": func(*Service) {},
+
+		"after Service.Setup: Service.Start is nil": inSetup(func(s *Service) { s.Start = nil }),
+		"after Service.Setup: Service.Out and":      inSetup(func(s *Service) { s.Output = nil }),
+		"Setup has changed Service.Options":         inSetup(func(s *Service) { s.Options = valid.Options }),
+		"Setup has changed Service.Reset":           inSetup(func(s *Service) { s.Reset = func(testing.TB, *fakekafka.Cluster) {} }),
+		"Setup has changed Service.Setup":           inSetup(inSetup(func(*Service) {})),
+		"Setup has changed Service.Group":           inSetup(func(s *Service) { s.Group = "other" }),
+		"Setup has changed Service.Ordered":         inSetup(func(s *Service) { s.Ordered = false }),
+		"Stored returns (1, 1) for input 0 before it is sent": inSetup(func(s *Service) {
+			s.Stored = func(testing.TB, *fakekafka.Cluster, int) (int, int) { return 1, 1 }
+		}),
 	} {
-		s := valid
-		change(&s)
-		all, err := newSuite(s)
-		if err == nil {
-			err = all.probe(t)
-		}
-		require.ErrorContains(t, err, want)
+		service := valid
+		change(&service)
+		require.Contains(t, firstFailure(t, service), want)
 	}
+}
+
+func inSetup(change func(*Service)) func(*Service) {
+	return func(s *Service) {
+		s.Setup = func(_ testing.TB, _ *fakekafka.Cluster, s *Service) { change(s) }
+	}
+}
+
+// firstFailure returns the error of a service that fails before its first result.
+func firstFailure(t *testing.T, service Service) string {
+	s, err := newSuite(t, service)
+	if err != nil {
+		return err.Error()
+	}
+	defer s.cancel()
+	o := s.onCluster(s.ctx, t, subtest{play: new(profile).measureStart}, false)
+	require.Len(t, o.problems, 1)
+	return o.problems[0].Headline
+}
+
+// The race detector finds a change to the options of a running cluster.
+func TestResetMayStartAProcess(t *testing.T) {
+	service := Service{
+		Options: []fakekafka.Option{fakekafka.Topic("in", 1)},
+		Start:   func(testing.TB, *fakekafka.Cluster, string) *fakekafka.App { return nil },
+		Group:   "g", In: "in", Input: func(int) fakekafka.Record { return fakekafka.V("") },
+		Stored: func(testing.TB, *fakekafka.Cluster, int) (int, int) { return 0, 1 },
+		Reset: func(_ testing.TB, k *fakekafka.Cluster) {
+			k.Go("database", func(context.Context, *fakekafka.Process) error { return nil })
+		},
+	}
+	require.Contains(t, firstFailure(t, service), "Start must return")
 }

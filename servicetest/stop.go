@@ -32,15 +32,15 @@ func (c heldContext) Err() error {
 
 // holdAfterPoll sends input to an idle instance, and holds its next check until it is stopped. It
 // returns false if no check comes, as in a child process.
-func (r *trial) holdAfterPoll(name string) bool {
+func (b *testbed) holdAfterPoll(name string) bool {
 	const moment = time.Second / 4
-	defer func(window int) { r.window = window }(r.window)
-	r.window = 0
-	r.awaitResults()
-	r.linger(moment, never) // it commits, and polls again
-	r.checks.armed.Store(name, true)
-	r.ledger.SendToAll(1)
-	r.linger(moment, never)
-	_, isUnused := r.checks.armed.LoadAndDelete(name)
+	defer func(window int) { b.window = window }(b.window)
+	b.window = 0
+	b.awaitResults()
+	b.linger(moment, never) // it commits, and polls again
+	b.checks.armed.Store(name, true)
+	b.input.SendToAll(1)
+	b.linger(moment, never)
+	_, isUnused := b.checks.armed.LoadAndDelete(name)
 	return !isUnused
 }

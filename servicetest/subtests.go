@@ -1,13 +1,13 @@
 package servicetest
 
 import (
+	"fmt"
 	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/search"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
 // An event is the kind of disturbance in a subtest.
@@ -20,182 +20,172 @@ const (
 	searched         // each run with a fault is an incident
 )
 
-// A subtest plays a workload. The verdict follows in trial.finish.
+// A subtest plays a workload. The verdict follows in testbed.finish.
 type subtest struct {
 	name  string
 	event event
-	play  func(*trial)
+	play  func(*testbed)
+	cost  cost // of one run
 }
 
 var subtests = []subtest{
-	{"Backlog", none, backlog},
-	{"Trickle", none, trickle},
-	{"ScaleOut", deployment, scaleOut},
-	{"RollingRestart", deployment, rollingRestart},
-	{"Zombie", incident, zombie},
-	{"BrokerRestart", incident, brokerRestart},
-	{"Faults", searched, inWaves},
+	{"Backlog", none, backlog, cost{2 * time.Second, 2}},
+	{"Trickle", none, trickle, cost{2 * time.Second, 5}},
+	{"ScaleOut", deployment, scaleOut, cost{5 * time.Second, 4}},
+	{"RollingRestart", deployment, rollingRestart, cost{5 * time.Second, 8}},
+	{"Zombie", incident, zombie, cost{4 * time.Second, 6}},
+	{"BrokerRestart", incident, brokerRestart, cost{12 * time.Second, 5}},
+	{"Faults", searched, inWaves, cost{4 * time.Second, 2}},
 }
 
-// minBacklog lets even a slow service reach the invalid records among its first inputs.
-const minBacklog = 10
-
-func backlog(r *trial) {
-	r.commitFirstOffsets()
-	r.ledger.SendToAll(r.inputFor(2*time.Second, minBacklog, 1200))
-	if r.ExactlyOnce && r.transactional {
-		r.ledger.SendAborted(10)
-		r.ledger.SendToAll(1)
+func backlog(b *testbed) {
+	b.commitFirstOffsets()
+	b.input.SendToAll(b.profile.backlog())
+	if b.service.ExactlyOnce && b.profile.transactional {
+		b.input.SendAborted(10)
+		b.input.SendToAll(1)
 	}
-	r.start("a")
-	r.awaitDone()
-	r.ledger.SendToAll(1) // a full batch must not be its last
-	r.awaitDone()
-	for _, risk := range r.ledger.Risks() {
-		r.t.Log("servicetest: risk: " + risk)
+	b.event("one instance had started with a backlog of %d inputs, and nothing was disturbed", b.checker.Mark())
+	b.start("a")
+	b.awaitDone()
+	b.event("a few inputs had followed the backlog, and nothing was disturbed")
+	b.input.SendToAll(1) // a full batch must not be its last
+	b.awaitDone()
+	b.logRisks()
+}
+
+// logRisks logs what can go wrong in production although the test has passed.
+func (b *testbed) logRisks() {
+	judged := b.checker.Summary()
+	if acks := b.observer.Settings().WeakAcks; acks != nil {
+		b.t.Logf("servicetest: risk: the service writes to %s with acks=%d, so the failure of a leader can lose output", b.service.Out, *acks)
+	}
+	if b.service.Ordered && !judged.ComparedOrder {
+		b.t.Log("servicetest: risk: cannot check Service.Ordered, because no two inputs with one key had outputs with one key")
+	}
+	if len(b.contract.DeadLetters) > 0 && judged.Parked == 0 {
+		b.t.Log("servicetest: risk: cannot check the dead letters, because none of them names or contains an input")
 	}
 }
 
-func trickle(r *trial) {
-	r.needMembers()
-	r.ledger.SkipTo(true, sampleSize)
-	wasHandled := r.ledger.SendOptional()
-	r.start("a")
-	deliver := func(send func()) {
-		r.g.Only(r.In).AwaitFetching(r.t) // again each time, because another member may have joined
+func trickle(b *testbed) {
+	b.needMembers()
+	b.input.SkipTo(true, sampleSize)
+	early := b.input.SendOptional()
+	b.event("one instance had started, in a group without committed offsets")
+	b.start("a")
+	deliver := func(what string, send func()) {
+		b.awaitFetching() // again each time, because another member may have joined
+		b.event("%s, and nothing was disturbed", what)
 		send()
-		r.awaitDone()
+		b.awaitDone()
 	}
-	cycle := max(r.latency+r.commitLag, time.Millisecond) // a coarse clock can measure 0
+	cycle := max(b.profile.latency+b.profile.commitLag, time.Millisecond) // a coarse clock can measure 0
 	for range min(max(4*time.Second/cycle, 1), 12) {
-		deliver(r.sendOne)
+		deliver("a single input had arrived", b.sendOne)
 	}
-	if r.ledger.SkipTo(false, sampleSize) { // a batch without any result needs its commit too
-		deliver(func() { r.ledger.Send(1) })
+	if b.input.SkipTo(false, sampleSize) { // a batch without any result needs its commit too
+		deliver("a single input without a result had arrived", func() { b.input.Send(1) })
 	}
-	r.linger(time.Second+2*r.latency, never) // its timer finds nothing to flush
-	deliver(func() { r.ledger.SendToAll(1) })
-	if !wasHandled() {
-		r.t.Log("servicetest: risk: a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
+	pause := time.Second + 2*b.profile.latency // its timer finds nothing to flush
+	b.linger(pause, never)
+	deliver(fmt.Sprintf("input had arrived after a pause of %s", pause.Round(time.Second)), func() { b.input.SendToAll(1) })
+	b.check(b.checker.Observe(b.observer.Read([]*verdict.Input{{Number: early}}, nil)))
+	if !b.checker.IsHandled(early) {
+		b.t.Log("servicetest: risk: a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
 	}
 }
 
-func scaleOut(r *trial) {
-	r.needMembers()
-	if _, partitions := r.ledger.Round(); partitions < 2 {
-		r.t.Skipf("the input is in only one partition of %s, so a second instance would have no work", r.In)
+func scaleOut(b *testbed) {
+	b.needMembers()
+	if _, partitions := b.input.Round(); partitions < 2 {
+		b.t.Skipf("the input is in only one partition of %s, so a second instance would have no work", b.service.In)
 	}
-	r.startWorking("a")
-	r.underTraffic(func() {
-		r.pileUp()
-		r.start("b")
-		r.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
-		r.requireRejoins("a", "b")
+	b.startWorking("a")
+	b.underTraffic(func() {
+		b.pileUp()
+		b.event(`instance "b" had started beside "a", which had work in progress`)
+		b.start("b")
+		b.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
+		b.requireRejoins("a", "b")
 	})
-	r.requireRecovery()
-	if owners := r.ledger.Owners(); len(owners) == 1 {
-		r.t.Logf("servicetest: cannot check that both instances work, because the assignor gave all input to %s", owners[0])
+	b.requireRecovery()
+	if owners := b.owners(); len(owners) == 1 {
+		b.t.Logf("servicetest: cannot check that both instances work, because the assignor gave all input to %s", owners[0])
 	}
 }
 
-func rollingRestart(r *trial) {
-	r.needMembers()
-	r.startWorking("a", "b")
-	replace := func(name string) {
-		mustLeave := !r.staysByDesign(name)
-		r.meanwhile(func() { _ = r.apps[name].Stop() })
+func rollingRestart(b *testbed) {
+	b.needMembers()
+	b.startWorking("a", "b")
+	replace := func(name, when string) {
+		mustLeave := !b.staysByDesign(name)
+		b.event("instance %q was told to stop %s, and was then started again", name, when)
+		b.meanwhile(func() { _ = b.apps[name].Stop() })
 		if mustLeave {
-			r.g.RequireLeft(r.t, name)
+			b.checkLeft(name)
 		}
-		_ = r.apps[name].Restart()
-		r.settle("a", "b")
+		_ = b.apps[name].Restart()
+		b.settle("a", "b")
 	}
-	r.underTraffic(func() {
-		r.pileUp()
-		replace(r.working("a"))
-		second := r.working("b")
-		if !r.holdAfterPoll(second) {
-			r.pileUp()
+	b.underTraffic(func() {
+		b.pileUp()
+		replace(b.working("a"), "with work in progress")
+		second := b.working("b")
+		if b.holdAfterPoll(second) {
+			replace(second, "between a poll and its check of ctx.Err")
+			return
 		}
-		replace(second)
+		b.pileUp()
+		replace(second, "with work in progress")
 	})
-	r.requireRecovery()
+	b.requireRecovery()
 }
 
-func zombie(r *trial) {
-	r.needMembers()
-	r.startWorking("a", "b")
-	name := r.working("a")
-	r.underTraffic(func() {
-		r.pileUp()
-		paused := r.apps[name].Process()
-		_ = r.g.Member(name).Pause()
-		r.linger(time.Second/4, never) // its next write and commit are now held
+func zombie(b *testbed) {
+	b.needMembers()
+	b.startWorking("a", "b")
+	name := b.working("a")
+	b.underTraffic(func() {
+		b.pileUp()
+		b.event("instance %q was paused with work in progress until its session expired, and was then resumed", name)
+		paused := b.apps[name].Process()
+		_ = b.g.Member(name).Pause()
+		b.linger(time.Second/4, never) // its next write and commit are now held
 		paused.Expire()
 		// The other instance need not finish the takeover, because the zombie may hold a lock.
-		r.linger(r.timeouts.Short, r.ledger.DoneSoFar())
-		core.Of(r.k).Embedded().Faults.LiftPauses() // Resume would fail if a restart has ended the pause
-		r.settle("a", "b")
+		b.linger(b.timeouts.Short, b.doneSoFar())
+		core.Of(b.k).Embedded().Faults.LiftPauses() // Resume would fail if a restart has ended the pause
+		b.settle("a", "b")
 	})
 }
 
 // brokerRestart has a busy and an idle instance, because an outage reaches them through different calls.
-func brokerRestart(r *trial) {
+func brokerRestart(b *testbed) {
 	const outage = 10 * time.Second
 	names := []string{"a", "b"}
-	if !r.joins { // a second instance would read the same partitions
+	if !b.profile.joins { // a second instance would read the same partitions
 		names = names[:1]
 	}
-	r.startWorking(names...)
-	idle := map[string]string{"a": "b", "b": "a"}[r.working("a")]
-	fetches := r.k.On(fakekafka.Fetch).From(idle).Optional().Delay(outage)
-	r.ledger.SendToAll(1) // this ends the fetches that the rule has missed
-	r.linger(outage/5, r.ledger.DoneSoFar())
-	r.underTraffic(func() {
-		r.pileUp()
-		r.window += r.ledger.Unhandled() // so that input also arrives during the outage
+	b.startWorking(names...)
+	idle := map[string]string{"a": "b", "b": "a"}[b.working("a")]
+	fetches := b.k.On(fakekafka.Fetch).From(idle).Optional().Delay(outage)
+	b.input.SendToAll(1) // this ends the fetches that the rule has missed
+	b.linger(outage/5, b.doneSoFar())
+	b.underTraffic(func() {
+		b.pileUp()
+		b.window += b.unhandled() // so that input also arrives during the outage
 		fetches.Remove()
-		r.meanwhile(func() {
+		b.event("all brokers refused connections for %s", outage)
+		b.meanwhile(func() {
 			var wg sync.WaitGroup
-			for _, b := range core.Of(r.k).Brokers() {
-				wg.Go(func() { _ = r.k.Broker(b.ID).RestartAfter(outage) })
+			for _, broker := range core.Of(b.k).Brokers() {
+				wg.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(outage) })
 			}
 			wg.Wait()
 		})
 	})
-	if r.joins {
-		r.settle(names...)
+	if b.profile.joins {
+		b.settle(names...)
 	}
-}
-
-// inWaves is the workload of each run of the search. A fault hits the first waves, and the commit of
-// a later wave then passes over any record that the service has dropped.
-func inWaves(r *trial) {
-	wave := r.inputFor(time.Second, 4, 12)
-	r.commitFirstOffsets()
-	r.ledger.SendToAll(wave)
-	r.start("a")
-	r.await(func() bool { return r.k.Requests(fakekafka.Fetch).Count() > 0 })
-	for range 2 {
-		r.linger(time.Second+2*r.latency, r.ledger.HandledSoFar())
-		r.ledger.SendToAll(wave)
-	}
-}
-
-func withFaults(c search.Config) search.Config {
-	c.CoreOnly, c.MaxFailures = true, 1
-	c.Faults = []schedule.Kind{
-		schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
-		schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,
-	}
-	c.Filter = func(f schedule.Fault) bool {
-		switch f.Kind {
-		case schedule.CrashBefore: // it comes after a write to a database that the search cannot see
-			return !schedule.IsEffect(f.Step.API)
-		case schedule.DropConnection: // it is the rejected write of a database
-			return f.Step.API == fakekafka.External
-		}
-		return true
-	}
-	return c
 }

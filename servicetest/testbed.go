@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"testing"
 	"time"
@@ -9,108 +10,158 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// A trial is the service on one cluster. Its methods run on the goroutine of t. They ignore the errors
+// A testbed is the service on one cluster. Its methods run on the goroutine of t. They ignore the errors
 // of the cluster's controls, because those fail t themselves.
-type trial struct {
-	*suite
-	t          testing.TB
-	k          *fakekafka.Cluster
-	g          *fakekafka.Group
-	ledger     *verdict.Ledger
-	apps       map[string]*fakekafka.App
-	timeouts   wait.Timeouts
-	ctx        context.Context // its end skips the trial
-	checks     checks
-	maxMembers int // that the group has had
-	window     int // waits send more input while fewer than this many inputs are unhandled
+type testbed struct {
+	service   Service // after Setup
+	profile   profile
+	known     knowledge
+	timeouts  wait.Timeouts
+	ctx       context.Context // its cancellation skips the run, and its deadline fails it
+	outOfTime func() *report.Problem
+
+	t        testing.TB
+	k        *fakekafka.Cluster
+	g        *fakekafka.Group
+	contract verdict.Contract
+	checker  *verdict.Checker
+	input    *traffic.Sender
+	observer *traffic.Observer
+
+	apps          map[string]*fakekafka.App
+	checks        checks
+	maxMembers    int // that the group has had
+	window        int // waits send more input while fewer than this many results are missing
+	endsWithCrash bool
+	isStopping    bool // the workload has ended
+
+	notes         []report.Note
+	noted         []*report.Problem // those after which the run has gone on
+	circumstances *report.Problem   // of a failure that the cluster or the user has reported
+	hasFailed     bool              // with a problem of its own
+	wasSkipped    bool
 }
 
-func (s *suite) newTrial(ctx context.Context, t testing.TB, k *fakekafka.Cluster) *trial {
-	if s.Reset != nil {
-		s.Reset(t, k)
+func (s *suite) newTestbed(ctx context.Context, known knowledge) *testbed {
+	return &testbed{
+		service: s.service, profile: s.profile, known: known, timeouts: s.timeouts, ctx: ctx, outOfTime: s.outOfTime,
+		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails,
 	}
-	r := &trial{
-		suite: s, t: t, k: k, g: k.Group(s.Group), apps: map[string]*fakekafka.App{}, timeouts: s.timeouts, ctx: ctx,
-		ledger: verdict.New(t, k, verdict.Contract{
-			Group: s.Group, In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), Invalid: &s.invalid,
-			Input: s.Input, Output: s.Output, Stored: s.Stored, Ordered: s.Ordered, ExactlyOnce: s.ExactlyOnce,
-		}),
+}
+
+// run plays a workload, and gives the verdict.
+func (b *testbed) run(t testing.TB, k *fakekafka.Cluster, play func(*testbed)) {
+	b.t, b.k = t, k
+	defer b.noteEnd()
+	b.setUp()
+	play(b)
+	b.finish()
+}
+
+func (b *testbed) setUp() {
+	s, err := b.service.forCluster(b.t, b.k)
+	if err != nil {
+		b.misuse("%v", err)
 	}
-	core.Of(k).Options.WrapContext = r.checks.wrap
-	return r
+	partitions := b.k.Topic(s.In).Partitions()
+	if partitions == 0 {
+		b.misuse("the topic Service.In does not exist; add fakekafka.Topic(%q, 4) to Service.Options", s.In)
+	}
+	b.service, b.g = s, b.k.Group(s.Group)
+	b.contract = verdict.Contract{
+		In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), Ordered: s.Ordered, ExactlyOnce: s.ExactlyOnce,
+		Partitions: partitions, Matching: traffic.View(b.k, s.Out), Invalid: b.known.invalid,
+	}
+	search := core.Of(b.k).Options.Search
+	hasFaults := search != nil && search.HasFaults()
+	if hasFaults && search.RejectsOnce() {
+		b.contract.Ordered = false
+	}
+	source := traffic.Source{Input: s.Input, Output: s.Output}
+	if s.Stored != nil {
+		source.Stored = func(i int) (int, int) { return s.Stored(b.t, b.k, i) }
+	}
+	b.checker = verdict.New(b.contract)
+	b.observer = traffic.NewObserver(b.t, b.k, s.Group, b.contract, source)
+	b.input = traffic.NewSender(b.t, b.k, s.In, source, func(in verdict.Input) { b.check(b.checker.Sent(in)) })
+	if hasFaults {
+		b.checker.Disturb()
+	}
 }
 
 // commitFirstOffsets makes a client that starts at the latest offset read all input.
-func (r *trial) commitFirstOffsets() {
+func (b *testbed) commitFirstOffsets() {
 	offsets := map[int32]int64{}
-	for p := range int32(r.k.Topic(r.In).Partitions()) {
+	for p := range int32(b.contract.Partitions) {
 		offsets[p] = 0
 	}
-	_ = r.g.SetCommitted(r.In, offsets)
+	_ = b.g.SetCommitted(b.service.In, offsets)
 }
 
-func (r *trial) start(name string) {
-	app := r.Start(r.t, r.k, name)
+func (b *testbed) start(name string) {
+	app := b.service.Start(b.t, b.k, name)
 	if app == nil || app.Process() == nil || app.Process().Name() != name {
-		r.t.Fatalf("servicetest: Service.Start must return the result of k.Go or k.Exec, called with the name %q", name)
+		b.misuse("Service.Start must return the result of k.Go or k.Exec, called with the name %q", name)
 	}
-	r.apps[name] = app
+	b.apps[name] = app
 }
 
 // startWorking starts instances, and waits until they share the group and have handled some input.
-func (r *trial) startWorking(names ...string) {
-	r.commitFirstOffsets()
+func (b *testbed) startWorking(names ...string) {
+	b.commitFirstOffsets()
+	b.event("%s had started", textfmt.Count(len(names), "instance"))
 	for _, name := range names {
-		r.start(name)
+		b.start(name)
 	}
 	if len(names) > 1 {
-		r.ledger.Disturb()
-		r.settle(names...)
+		b.checker.Disturb()
+		b.settle(names...)
 		return
 	}
-	r.ledger.SendToAll(1)
-	r.awaitResults()
+	b.input.SendToAll(1)
+	b.awaitResults()
 }
 
 // sendOne sends the next input that has a result.
-func (r *trial) sendOne() {
-	if !r.ledger.SkipTo(true, sampleSize) {
-		r.t.Fatalf("servicetest: there is nothing to check, because %d inputs in a row have no output and no effect", sampleSize)
+func (b *testbed) sendOne() {
+	if !b.input.SkipTo(true, sampleSize) {
+		b.misuse("there is nothing to check, because %d inputs in a row have no output and no effect", sampleSize)
 	}
-	r.ledger.Send(1)
+	b.input.Send(1)
 }
 
 // underTraffic sends input before, during and after an event. Meanwhile, writes and commits take as
 // long as on a distant cluster, so that even a fast service always has work in progress.
-func (r *trial) underTraffic(event func()) {
-	defer r.delayWork(2 * wait.PollInterval)()
-	r.window = r.inputFor(time.Second, 4, 24)
-	r.ledger.Disturb()
+func (b *testbed) underTraffic(event func()) {
+	defer b.delayWork(2 * wait.PollInterval)()
+	b.window = b.profile.inputFor(time.Second, 4, 24)
+	b.checker.Disturb()
 	event()
-	r.window = 0
-	r.ledger.SendToAll(1)
+	b.window = 0
+	b.input.SendToAll(1)
 }
 
 // pileUp gives the instances more work than they have begun. When it returns, a write or commit of
 // each is still delayed.
-func (r *trial) pileUp() {
+func (b *testbed) pileUp() {
 	const moment = 100 * time.Millisecond
-	defer r.delayWork(3 * moment)()
+	defer b.delayWork(3 * moment)()
 	for range 2 {
-		r.ledger.SendToAll(r.window / 2)
-		r.linger(moment, never)
+		b.input.SendToAll(b.window / 2)
+		b.linger(moment, never)
 	}
 }
 
 // delayWork delays each write and commit that arrives before the call of end.
-func (r *trial) delayWork(d time.Duration) (end func()) {
+func (b *testbed) delayWork(d time.Duration) (end func()) {
 	delay := func(*fakekafka.Call) { time.Sleep(d) } // Delay would fill the timeline
-	writes, commits := r.k.On(fakekafka.Produce).Optional().Before(delay), r.k.On(fakekafka.OffsetCommit).Optional().Before(delay)
+	writes, commits := b.k.On(fakekafka.Produce).Optional().Before(delay), b.k.On(fakekafka.OffsetCommit).Optional().Before(delay)
 	return func() {
 		writes.Remove()
 		commits.Remove()
@@ -118,19 +169,53 @@ func (r *trial) delayWork(d time.Duration) (end func()) {
 }
 
 // finish gives the verdict. It stops the instances, because a shutdown can write too.
-func (r *trial) finish() {
-	r.awaitDone()
-	r.meanwhile(func() {
+func (b *testbed) finish() {
+	b.awaitDone()
+	b.isStopping = true
+	b.event("the instances were stopped at the end")
+	b.meanwhile(func() {
 		var wg sync.WaitGroup
-		for _, app := range r.apps {
-			wg.Go(func() { _ = app.Stop() })
+		for _, app := range b.apps {
+			if b.endsWithCrash {
+				wg.Go(app.Crash)
+			} else {
+				wg.Go(func() { _ = app.Stop() })
+			}
 		}
 		wg.Wait()
 	})
-	r.t.Log("servicetest: " + r.ledger.Close())
-	for _, name := range sorted.Keys(r.apps) {
-		if app := r.apps[name]; app.Err() != nil {
-			r.t.Logf("servicetest: %s failed, and had %s", name, textfmt.Count(app.Process().Incarnation()-1, "restart"))
+	b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
+	b.check(b.checker.Close())
+	if len(b.noted) == 0 {
+		b.t.Logf("servicetest: %s", b.summary())
+	}
+}
+
+// A summary counts what a passing run has allowed.
+type summary struct{ inputs, duplicated, parked, restarts int }
+
+func (b *testbed) summary() summary {
+	judged := b.checker.Summary()
+	s := summary{inputs: judged.Inputs, duplicated: judged.Duplicated, parked: judged.Parked}
+	for _, app := range b.apps {
+		if app.Err() != nil {
+			s.restarts += app.Process().Incarnation() - 1
 		}
 	}
+	return s
+}
+
+func (s *summary) add(other summary) {
+	s.inputs += other.inputs
+	s.duplicated += other.duplicated
+	s.parked += other.parked
+	s.restarts += other.restarts
+}
+
+func (s summary) String() string {
+	text := fmt.Sprintf("%s, %d with duplicates, %d parked", textfmt.Count(s.inputs, "input"), s.duplicated, s.parked)
+	if s.restarts > 0 {
+		text += fmt.Sprintf(", and %s of instances that had failed", textfmt.Count(s.restarts, "restart"))
+	}
+	return text
 }

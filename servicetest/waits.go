@@ -2,82 +2,139 @@ package servicetest
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the waits of a trial. Each of them keeps checking the results and sending input.
+// This file has the waits of a testbed. Each of them keeps checking the results and sending input.
 
 // step checks what has happened since the last step, and sends the input that is due.
-func (r *trial) step() {
-	if r.ctx.Err() != nil {
-		r.t.Skip(context.Cause(r.ctx))
+func (b *testbed) step() {
+	switch err := b.ctx.Err(); {
+	case b.t.Failed(): // the cluster or the user has reported a failure
+		b.t.FailNow()
+	case errors.Is(err, context.DeadlineExceeded):
+		b.fail(b.outOfTime())
+	case err != nil:
+		b.t.Skip(context.Cause(b.ctx))
 	}
-	r.ledger.Update()
-	if r.window > 0 {
-		r.ledger.Send(min(2, r.window-r.ledger.Unhandled()))
+	b.check(b.checker.Observe(b.observer.Read(b.checker.Unstored())))
+	if b.window > 0 {
+		b.input.Send(min(2, b.window-b.unhandled()))
 	}
 }
 
-// poll steps until a condition is met. It gives up early if the test has failed, or if an instance has
-// ended for good. Its caller then reports what the service was doing.
-func (r *trial) poll(check func() wait.Sample) (gaveUp string) {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	idle, met := wait.Poll(r.t, core.Of(r.k).Options, r.timeouts, func() wait.Sample {
-		if r.t.Failed() {
-			gaveUp = "the test has failed"
-		}
-		for name, app := range r.apps {
-			if app.Process().Context().Err() != nil && app.Exited(ended) == nil {
-				gaveUp = name + " has exited"
-			}
-		}
-		r.step()
+// unhandled counts the results that are missing.
+func (b *testbed) unhandled() int {
+	results, _ := b.checker.Left(b.checker.Mark())
+	return results
+}
+
+// handledSoFar returns a function that reports whether the inputs before this call have their results.
+func (b *testbed) handledSoFar() func() bool {
+	mark := b.checker.Mark()
+	return func() bool {
+		results, _ := b.checker.Left(mark)
+		return results == 0
+	}
+}
+
+// doneSoFar is like handledSoFar, but also requires the commits.
+func (b *testbed) doneSoFar() func() bool {
+	mark := b.checker.Mark()
+	return func() bool {
+		results, commits := b.checker.Left(mark)
+		return results+commits == 0
+	}
+}
+
+// A giveUp is why a wait has ended before its condition was met.
+type giveUp struct {
+	exited string        // the instance that has ended for good, if any
+	waited time.Duration // otherwise, the time without progress
+}
+
+// poll steps until a condition is met, and then returns nil.
+func (b *testbed) poll(check func() wait.Sample) *giveUp {
+	exited := ""
+	idle, met := wait.Poll(b.t, core.Of(b.k).Options, b.timeouts, func() wait.Sample {
+		exited = b.exitedInstance() // first, so that the step sees its last results
+		b.step()
 		s := check()
 		if s.Met {
-			gaveUp = ""
+			exited = ""
 		}
-		s.Met = s.Met || gaveUp != ""
+		s.Met = s.Met || exited != ""
 		return s
 	})
-	if gaveUp == "" && r.t.Failed() {
-		r.t.FailNow()
+	switch {
+	case b.t.Failed():
+		b.t.FailNow()
+	case exited != "":
+		return &giveUp{exited: exited}
+	case !met:
+		return &giveUp{waited: idle.Round(time.Second / 10)}
 	}
-	if end, ok := wait.TestDeadline(r.t); ok && !met && time.Until(end) <= time.Second {
-		return "the time of go test -timeout is over"
+	return nil
+}
+
+// exitedInstance returns an instance that has ended and will not be restarted, or "".
+func (b *testbed) exitedInstance() string {
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	for _, name := range sorted.Keys(b.apps) {
+		if app := b.apps[name]; app.Process().Context().Err() != nil && app.Exited(ended) == nil {
+			return name
+		}
 	}
-	if !met {
-		return fmt.Sprintf("there was no progress for %s; WaitLimit extends that time", idle.Round(time.Second/10))
-	}
-	return gaveUp
+	return ""
 }
 
 // pollInput polls a condition about the input, for as long as the inputs that were sent so far progress.
-func (r *trial) pollInput(done func() bool) (gaveUp string) {
-	progress := r.ledger.ProgressSoFar()
-	return r.poll(func() wait.Sample { return wait.Sample{Met: done(), Progress: progress(), Due: r.ledger.Due()} })
+func (b *testbed) pollInput(done func() bool) *giveUp {
+	mark := b.checker.Mark()
+	return b.poll(func() wait.Sample {
+		results, commits := b.checker.Left(mark)
+		isKnownToFail := results == 0 && b.known.problems[verdict.Uncommitted]
+		return wait.Sample{Met: done(), Progress: results + commits, Due: b.checker.Due() || isKnownToFail}
+	})
 }
 
-func (r *trial) await(done func() bool) {
-	if why := r.pollInput(done); why != "" {
-		r.ledger.FailUnfinished(why)
+// await waits for a condition that holds at the latest when the input that was sent so far is finished.
+func (b *testbed) await(done func() bool) {
+	mark, isDone := b.checker.Mark(), b.doneSoFar()
+	why := b.pollInput(done)
+	if why == nil {
+		return
 	}
+	unstored, _ := b.checker.Unstored()
+	b.check(b.checker.Observe(b.observer.Read(unstored, nil))) // the steps have read only some effects
+	if isDone() {
+		return
+	}
+	f := b.checker.Unfinished(mark)
+	if f.Kind == verdict.Uncommitted {
+		b.checker.IgnoreCommits() // each later wait would fail in the same way
+	}
+	b.reportWait(b.evidence().Describe(f), f.Input, diagnose.Wait{For: diagnose.Commits, Size: 1}, why)
 }
 
 // awaitResults waits until the input that was sent so far has its results.
-func (r *trial) awaitResults() { r.await(r.ledger.HandledSoFar()) }
+func (b *testbed) awaitResults() { b.await(b.handledSoFar()) }
 
 // awaitDone also waits for its commits.
-func (r *trial) awaitDone() { r.await(r.ledger.DoneSoFar()) }
+func (b *testbed) awaitDone() { b.await(b.doneSoFar()) }
 
 // linger steps until done returns true, for at most d. It returns the last result of done.
-func (r *trial) linger(d time.Duration, done func() bool) bool {
-	for end := time.Now().Add(d); time.Now().Before(end) && !done() && !r.t.Failed(); r.step() {
+func (b *testbed) linger(d time.Duration, done func() bool) bool {
+	for end := time.Now().Add(d); time.Now().Before(end) && !done(); b.step() {
 		time.Sleep(wait.PollInterval)
 	}
 	return done()
@@ -86,17 +143,17 @@ func (r *trial) linger(d time.Duration, done func() bool) bool {
 func never() bool { return false }
 
 // meanwhile steps during a call that has its own time limit.
-func (r *trial) meanwhile(call func()) {
+func (b *testbed) meanwhile(call func()) {
 	returned := make(chan struct{})
 	go func() {
 		defer close(returned)
 		call()
 	}()
-	r.t.Cleanup(func() { <-returned })
-	for !concurrent.ClosedWithin(returned, wait.PollInterval) && !r.t.Failed() {
-		r.step()
+	b.t.Cleanup(func() { <-returned })
+	for !concurrent.ClosedWithin(returned, wait.PollInterval) {
+		b.step()
 	}
-	if r.t.Failed() {
-		r.t.FailNow()
+	if b.t.Failed() {
+		b.t.FailNow()
 	}
 }

@@ -155,7 +155,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "writes twice", subtest: "Backlog",
-		want: `input 0 .* has a duplicate output.*\n.*"order":"o-0"`,
+		want: `input 0 .* has a duplicate output.*\n.*\n.*"order":"o-0"`,
 		cells: map[string]cell{
 			franzGo:   replace("append(results, result)", "append(results, result, new(*result))"),
 			ibmSarama: replace(saramaWrite, "h.producer.SendMessage(new(*result))\n"+saramaWrite),
@@ -181,7 +181,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "returns nil after the first batch", subtest: "Backlog",
-		want: `input \d+ .*\n.*process "a" has finished by itself`,
+		want: `servicetest: instance "a" has finished by itself.*\n.*\n.*input \d+ `,
 		cells: map[string]cell{
 			franzGo:   replace(franzNext, "return nil"),
 			ibmSarama: replace(saramaNext, saramaNext+"return nil\n").and("err := group.Consume(", "return group.Consume(ctx, topics, h)\nerr := group.Consume("),
@@ -190,7 +190,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "ends its loop in an outage", subtest: "BrokerRestart", only: ibmSarama,
-		want: `process "[ab]" has finished by itself`,
+		want: `servicetest: instance "[ab]" has finished by itself`,
 		cells: map[string]cell{
 			ibmSarama: replace(shutdown, "if ctx.Err() != nil || err != nil { return nil"),
 		},
@@ -222,7 +222,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "blocks rebalances", subtest: "ScaleOut",
-		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|waits for a to rejoin)`,
+		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|waits for instance "a" to rejoin)`,
 		cells: map[string]cell{
 			franzGo: replace(franzNext, "").inEveryRun(),
 			// The handler waits for the shutdown instead of the end of its session.

@@ -3,8 +3,10 @@
 package wholeservice
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -30,6 +32,8 @@ type relay struct {
 	session            time.Duration
 	standalone         bool // it commits without joining the group
 	adapter            bool
+	minBytes           int32 // of a fetch, which then waits 2 s
+	hasInvalid         bool  // it parks each input that ends in 7
 
 	// The bugs.
 	maxBatch         int  // it drops the rest of a poll
@@ -40,6 +44,10 @@ type relay struct {
 	stopsWhenLost    bool
 	stopsAtError     bool
 	ignoresRejection bool
+	commitsOneShort  bool
+	writesTwice      bool
+	failsAtShutdown  bool
+	parksOnlyAtFirst bool // after a restart, it drops invalid input
 }
 
 func (r relay) service() servicetest.Service {
@@ -49,6 +57,9 @@ func (r relay) service() servicetest.Service {
 		Group:   "relay", In: "in", Out: "out", DeadLetter: "dead", Ordered: true,
 		Input: func(i int) fakekafka.Record { return fakekafka.KV(fmt.Sprint("key-", i%5), fmt.Sprint(i)) },
 		Output: func(i int) []fakekafka.Record {
+			if r.hasInvalid && i%10 == 7 {
+				return nil
+			}
 			return []fakekafka.Record{fakekafka.JSONSubset(fmt.Sprintf(`{"n":%d}`, i))}
 		},
 	}
@@ -96,6 +107,7 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(!r.autoCommits, kgo.DisableAutoCommit())
 	add(r.latest, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 	add(r.session > 0, kgo.SessionTimeout(r.session), kgo.HeartbeatInterval(time.Second))
+	add(r.minBytes > 0, kgo.FetchMinBytes(r.minBytes), kgo.FetchMaxWait(2*time.Second))
 	add(r.static, kgo.InstanceID(p.Name()))
 	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
@@ -122,12 +134,20 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 		if r.sleepsWhenIdle && polls > 0 && time.Since(began) > 500*time.Millisecond {
 			<-ctx.Done()
 		}
+		if ctx.Err() != nil && r.failsAtShutdown {
+			return errors.New("at shutdown")
+		}
 		if ctx.Err() != nil || (r.stopsAtError && fetches.Err() != nil) {
 			return nil
 		}
 		records := fetches.Records()
-		if err := r.write(p.Context(), cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
+		if err := r.write(p, cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
 			return err
+		}
+		if r.commitsOneShort {
+			for _, record := range records {
+				record.Offset--
+			}
 		}
 		if polls == 0 {
 			pause(ctx, r.commitDelay)
@@ -144,11 +164,21 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 	}
 }
 
-func (r relay) write(ctx context.Context, cl *kgo.Client, records []*kgo.Record) error {
+func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+	ctx := p.Context()
 	var outputs []*kgo.Record
 	for _, in := range records {
 		pause(ctx, r.perRecord)
-		outputs = append(outputs, &kgo.Record{Topic: "out", Key: in.Key, Value: fmt.Appendf(nil, `{"n":%s,"at":%q}`, in.Value, time.Now())})
+		output := kgo.Record{Topic: "out", Key: in.Key, Value: fmt.Appendf(nil, `{"n":%s,"at":%q}`, in.Value, time.Now())}
+		switch isInvalid := r.hasInvalid && bytes.HasSuffix(in.Value, []byte("7")); {
+		case isInvalid && r.parksOnlyAtFirst && p.Incarnation() > 1:
+			continue
+		case isInvalid:
+			output = kgo.Record{Topic: "dead", Value: fmt.Appendf(nil, `{"attempts":"3","record":%q}`, in.Value)}
+		case r.writesTwice:
+			outputs = append(outputs, new(output))
+		}
+		outputs = append(outputs, &output)
 	}
 	for _, result := range cl.ProduceSync(ctx, outputs...) {
 		err := result.Err

@@ -30,9 +30,39 @@ type run struct {
 	fails  bool
 	skips  int
 	want   []string // regular expressions for the output
+	bugs   int      // if it has several
 }
 
 const anInput = `input \d+ \(in-\d, offset \d+\) `
+
+const (
+	lostInFaults = `problems:\n.*Faults: ` + anInput + `has no output; instance "a" committed past it\n`
+	setenvError  = `t.Setenv affects the whole process, but TestWholeService is parallel`
+)
+
+func inTurn(_ *testing.T, s *servicetest.Service) { s.Reset = func(testing.TB, *fakekafka.Cluster) {} }
+
+// countClusters returns a function to call for each cluster. It checks how many have run at once.
+func countClusters(t *testing.T, atOnce int32) func(testing.TB) {
+	var active, most atomic.Int32
+	t.Cleanup(func() { assert.Equal(t, atOnce, most.Load(), "clusters at once") })
+	return func(t testing.TB) {
+		for n, seen := active.Add(1), most.Load(); n > seen && !most.CompareAndSwap(seen, n); {
+			seen = most.Load()
+		}
+		t.Cleanup(func() { active.Add(-1) })
+	}
+}
+
+func callsSetenv(t *testing.T, s *servicetest.Service) {
+	start, count := s.Start, countClusters(t, 1)
+	s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+		count(t)
+		t.Setenv("RELAY_LEVEL", "debug")
+		return start(t, k, name)
+	}
+	t.Cleanup(func() { assert.Empty(t, os.Getenv("RELAY_LEVEL")) })
+}
 
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}},
@@ -77,7 +107,24 @@ var runs = []run{
 		}
 		t.Cleanup(func() { assert.EqualValues(t, 4, resets.Load()) })
 	}},
+	{name: "four at a time with Setup", change: func(t *testing.T, s *servicetest.Service) {
+		count, whole := countClusters(t, 4), *s
+		s.Start, s.Input, s.Output = nil, nil, nil
+		s.Setup = func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
+			count(t)
+			assert.True(t, s.Options == nil && s.Setup == nil && s.Start == nil, "each copy is new")
+			s.Start, s.Input, s.Output = whole.Start, whole.Input, whole.Output
+		}
+	}},
+	{name: "Setenv", only: "Backlog|Trickle|Faults", change: callsSetenv, want: []string{`in turn, because t.Setenv affects the whole process`}},
+	{name: "waits for its minimum bytes", relay: relay{minBytes: 1 << 20}, only: "Faults",
+		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes`}},
+	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
 
+	{name: "Setenv under a parallel test", fails: true, skips: 7, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
+		callsSetenv(t, s)
+		t.Parallel()
+	}},
 	{name: "wrong first record", fails: true, skips: 7, want: []string{`\$\.n: want 7, got 0`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			output := s.Output
@@ -88,18 +135,34 @@ var runs = []run{
 			s.Output = func(int) []fakekafka.Record { return []fakekafka.Record{fakekafka.AnyRecord()} }
 		}},
 	{name: "drops a part of a batch", relay: relay{maxBatch: 5}, only: "Backlog", fails: true,
-		want: []string{anInput + `has no output; a committed past it`}},
+		want: []string{anInput + `has no output; instance "a" committed past it`}},
 	{name: "sleeps when idle", relay: relay{sleepsWhenIdle: true}, only: "Trickle", fails: true,
-		want: []string{anInput + `has no output; .*a owns its partition`}},
+		want: []string{anInput + `has no output; .*instance "a" owns its partition`}},
 	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Second / 5}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "leaves, and settles by chance", relay: relay{leavesAtRevoke: true, returnsEvery: 2 * time.Second, adapter: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "never leaves", relay: relay{neverLeaves: true}, only: "RollingRestart", fails: true, want: []string{`wanted a to have left`}},
-	{name: "stops when it has expired", relay: relay{stopsWhenLost: true}, only: "Zombie", fails: true, want: []string{`has finished by itself`}},
-	{name: "stops in an outage", relay: relay{stopsAtError: true}, only: "BrokerRestart", fails: true, want: []string{`has finished by itself`}},
+	{name: "stops when it has expired", relay: relay{stopsWhenLost: true}, only: "Zombie", fails: true, want: []string{`servicetest: instance "[ab]" has finished by itself`}},
+	{name: "stops in an outage", relay: relay{stopsAtError: true}, only: "BrokerRestart", fails: true, want: []string{`servicetest: instance "[ab]" has finished by itself`}},
 	{name: "ignores a rejected write", relay: relay{ignoresRejection: true}, only: "Faults", fails: true,
-		want: []string{`FAILURE: .*Produce`, anInput + `has no output; a committed past it`, `replay: .*Faults`}},
+		want: []string{`event: .*Produce`, anInput + `has no output; instance "a" committed past it`, `replay: .*Faults`}},
+	{name: "loses a dead letter, and only one subtest runs", relay: relay{hasInvalid: true, parksOnlyAtFirst: true}, only: "RollingRestart", fails: true,
+		want: []string{anInput + `has no dead letter`}},
+	{name: "one bug in every subtest", relay: relay{writesTwice: true}, change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true },
+		fails: true, want: []string{`1 problem, in the probe, .*Backlog`, `FAIL: TestWholeService/Faults`}},
+
+	// A failure that loses nothing hides no loss.
+	{name: "a loss and a missing leave", relay: relay{ignoresRejection: true, neverLeaves: true}, change: inTurn, only: "RollingRestart|Faults",
+		fails: true, bugs: 2, want: []string{lostInFaults + `.*RollingRestart: .*wanted a to have left`}},
+	{name: "a loss and an exit", relay: relay{ignoresRejection: true, stopsWhenLost: true}, change: inTurn, only: "Zombie|Faults",
+		fails: true, bugs: 2, want: []string{lostInFaults + `.*Zombie: .*has finished by itself`}},
+	{name: "a loss and a missing commit", relay: relay{ignoresRejection: true, commitsOneShort: true}, only: "Faults",
+		fails: true, bugs: 2, want: []string{lostInFaults + `.*the probe: .*is not committed`}},
+	{name: "a loss and a duplicate", relay: relay{ignoresRejection: true, writesTwice: true}, only: "Backlog|Faults",
+		fails: true, bugs: 2, want: []string{lostInFaults + `.*the probe, (Backlog, Faults|Faults, Backlog): .*has a duplicate output`}},
+	{name: "a loss and an error at shutdown", relay: relay{ignoresRejection: true, failsAtShutdown: true}, only: "Faults",
+		fails: true, bugs: 2, want: []string{lostInFaults + `.*the probe: .*at shutdown`}},
 }
 
 const runVariable = "WHOLESERVICE_RUN"
@@ -111,7 +174,9 @@ func TestWholeService(t *testing.T) {
 		if r.change != nil {
 			r.change(t, &s)
 		}
-		t.Setenv(runVariable, "") // it would panic with t.Parallel
+		if r.change == nil {
+			t.Setenv(runVariable, "") // it would panic if Run called t.Parallel
+		}
 		servicetest.Run(t, s)
 		return
 	}
@@ -130,7 +195,12 @@ func (r run) check(t *testing.T) {
 	t.Log(out)
 	require.Equal(t, r.fails, err != nil, "whether it fails")
 	assert.Equal(t, r.skips, strings.Count(out, "--- SKIP"), "skipped subtests")
-	assert.Empty(t, regexp.MustCompile(`panic: |DATA RACE|explore\.Replay`).FindString(out))
+	assert.Empty(t, regexp.MustCompile(`panic: |DATA RACE|explore\.Replay|Scenario\.|no progress`).FindString(out))
+	assert.LessOrEqual(t, strings.Count(out, setenvError), 1)
+	if r.fails {
+		const maxLines = 60
+		assert.LessOrEqual(t, strings.Count(out, "\n")-strings.Count(out, "=== "), max(r.bugs, 1)*maxLines, "lines")
+	}
 	for _, want := range r.want {
 		assert.True(t, regexp.MustCompile(want).MatchString(out), "the output does not match %q", want)
 	}

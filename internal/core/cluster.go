@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -74,10 +75,9 @@ type Test interface {
 	Pattern(record any) match.Pattern
 	// View returns a topic as a *fakekafka.TopicHandle reads it.
 	View(topic any) match.Topic
-	// FailCommits and FailMembers stop tb with the error of a wait for a group's commits of a topic, or
-	// for its named members. They add the causes and the timeline.
-	FailCommits(tb testing.TB, err error, group, topic string)
-	FailMembers(tb testing.TB, err error, group string, names []string)
+	// Explain returns the lines that a failed wait for a group shows: the ends of processes, and then the
+	// other causes with the state of the instances. It considers only the lag of one topic.
+	Explain(w diagnose.Wait, topic string) (ends, state []string)
 	// ProduceAborted writes a fakekafka.Record to its partition, in a transaction that it then aborts.
 	ProduceAborted(topic string, record any) error
 	// Link returns what connects a *fakekafka.Process to the brokers.

@@ -24,7 +24,8 @@ type Options struct {
 	WaitLimit time.Duration
 
 	NoProcessErrors bool
-	NoLockstep      bool // the user cannot call Lockstep, so no message advises it
+	IntendedRaces   bool // the order of joins is meant to vary, so no message advises Lockstep
+	NoTimelines     bool // the error of a group does not end with its timeline
 	// WrapContext, if set, replaces the ctx of each incarnation of a process.
 	WrapContext func(ctx context.Context, process string) context.Context
 

@@ -80,9 +80,6 @@ func (s *search) advice() string {
 	if s.Command == nil && !s.bubble {
 		options = append(options, "add fakekafka.InMemoryNetwork(), which runs the test in a synctest bubble, if the application needs no sockets")
 	}
-	if s.ForService {
-		options = nil
-	}
 	if core := s.report.Tiers[report.Core]; s.Command == nil {
 		text := "raise go test -timeout"
 		if ran := core.Planned - core.Cut; ran > 0 && core.Cut > 0 {

@@ -55,7 +55,7 @@ func (s *search) cleanRun() (result, error) {
 	res := s.try(attempt{exact: true})
 	switch {
 	case res.Failure != nil:
-		return res, errors.New(s.cleanFailure(res))
+		return res, &CleanError{s.cleanFailure(res), s.finding(res)}
 	case res.Ending == inject.Cut:
 		return res, fmt.Errorf("inconclusive: the run without faults did not end before %s", s.halted)
 	case res.Ending == inject.Skipped:

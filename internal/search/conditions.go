@@ -57,7 +57,7 @@ func (s *search) addConditions(q *queue, core []schedule.Schedule) {
 func (s *search) lateInputTrial(passed func()) job {
 	return job{faults: schedule.Schedule{{Kind: schedule.LateInput}}, optional: true, trial: func(res result) {
 		if res.Failure != nil || res.Ending != inject.Finished || s.judge.Compare(res.judged) != nil {
-			s.noteUncovered(lateInputDiffers)
+			s.noteLateInputDiffers()
 			return
 		}
 		passed()
@@ -71,9 +71,14 @@ func (s *search) distrustsLateInput(failed schedule.Schedule) bool {
 		return false
 	}
 	if len(failed.Faults()) == 0 {
-		s.noteUncovered(lateInputDiffers)
+		s.noteLateInputDiffers()
 	}
-	return slices.Contains(s.report.Uncovered, lateInputDiffers)
+	return s.isLateInputUnreliable
+}
+
+func (s *search) noteLateInputDiffers() {
+	s.isLateInputUnreliable = true
+	s.noteUncovered(lateInputDiffers)
 }
 
 // checkpointTrial tries the waits in turn. It calls done with the time within which the application

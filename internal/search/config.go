@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 )
@@ -29,10 +30,17 @@ type Config struct {
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// SeparatesRuns is set if the command gives each run its own directory or number.
 	SeparatesRuns bool
-	// ForService marks a search of package servicetest. It has no bubbles, because other clients run
-	// beside it. MaxFailures also counts unconfirmed failures, and the report advises no change to a scenario.
-	ForService bool
-	// Ordered means that Test checks the order of records, as a promise can.
+	// NoBubbles runs the test in real time even on an in-memory network. Clients that run beside the
+	// search could otherwise share state with its bubbles.
+	NoBubbles bool
+	// Counts, if set, selects the findings that count toward MaxFailures. By default, the confirmed ones do.
+	Counts func(report.Finding) bool
+	// Admit, if set, is called before each run and may block. Its result is called after the run's cleanups.
+	Admit func() (done func())
+	// ProcessWide, if set, is inject.Config.ProcessWide. By default, it rejects calls if Parallel is above 1.
+	ProcessWide func(method string) error
+	// Ordered means that Test checks the order of records. The core then stalls more External steps. Unlike
+	// a promise of order, it does not stall more writes, because a Produce rarely overtakes another one.
 	Ordered bool
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule
@@ -91,7 +99,7 @@ func configure(s Config) (*settings, error) {
 	if _, ok := s.TB.(*testing.T); inMemory && !ok {
 		return nil, fmt.Errorf("InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", s.TB)
 	}
-	c := s.withDefaults(inMemory, inMemory && !s.ForService, brokers)
+	c := s.withDefaults(inMemory, inMemory && !s.NoBubbles, brokers)
 	if c.bubble {
 		c.realTime = s.withDefaults(true, false, brokers)
 	}
@@ -107,6 +115,9 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	if len(c.Faults) == 0 {
 		c.Faults = schedule.Defaults()
 	}
+	if c.Counts == nil {
+		c.Counts = func(f report.Finding) bool { return f.Confirmed }
+	}
 	c.MaxFaults = cmp.Or(c.MaxFaults, 3)
 	c.Combinations = cmp.Or(c.Combinations, 100)
 	c.Seed = cmp.Or(c.Seed, plan.DefaultSeed)
@@ -117,12 +128,12 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	c.timing = plan.Timing{Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit, InMemory: inMemory, Bubble: bubble}.WithDefaults()
 	c.planner = plan.Options{
 		Faults: c.Faults, Filter: c.Filter, MaxFaults: c.MaxFaults, Combinations: c.Combinations,
-		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, Ordered: s.Ordered,
+		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, OrderedCalls: s.Ordered,
 	}
 	for _, p := range s.Promises {
 		c.planner.Promised = append(c.planner.Promised, p.Topic)
 		if p.Guarantee == judge.OrderPerKey {
-			c.planner.Ordered = true
+			c.planner.OrderedCalls, c.planner.OrderedProduces = true, true
 		} else {
 			c.planner.Complete = append(c.planner.Complete, p.Topic)
 		}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -32,6 +33,9 @@ var cut = result{Result: inject.Result{Ending: inject.Cut}}
 
 // run executes one attempt, unless the search has halted.
 func (s *search) run(a attempt) result {
+	if s.Admit != nil {
+		defer s.Admit()()
+	}
 	c, ok := s.admit(a)
 	if !ok {
 		return cut
@@ -83,6 +87,17 @@ func (s *search) noteResult(a attempt, res result) {
 	}
 }
 
+// processWide implements inject.Config.ProcessWide.
+func (c *settings) processWide(method string) error {
+	switch {
+	case c.ProcessWide != nil:
+		return c.ProcessWide(method)
+	case c.Parallel > 1:
+		return fmt.Errorf("t.%s affects the whole process and cannot be used with Scenario.Parallel", method)
+	}
+	return nil
+}
+
 // execute connects one run to its judge and its watcher.
 func (s *search) execute(c *settings, a attempt) result {
 	began, faults, e := time.Now(), a.faults, a.effort
@@ -97,7 +112,7 @@ func (s *search) execute(c *settings, a attempt) result {
 		TB: c.TB, Name: c.Name, Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
 		Begin:    []func(*inject.Run){(*inject.Run).MarkLog, watcher.Begin, res.judged.Begin},
 		Schedule: faults.Faults(), Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
-		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
+		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, ProcessWide: c.processWide,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout + a.checkPosition, Recovery: c.recovery,
 		ChecksMembers: slices.Contains(c.Faults, schedule.TakePartitions),
 	}

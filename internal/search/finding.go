@@ -1,9 +1,7 @@
 package search
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -15,7 +13,7 @@ func (s *search) finding(res result) report.Finding {
 	f := report.Finding{
 		Schedule: res.Fired, Site: res.Failure.Site, Message: res.Failure.Text, Timeline: res.Timeline, Log: res.Logs,
 		Signature: res.signature(), Story: res.story(), Test: s.Name, Chart: res.Chart, TimedOut: res.TimedOut(),
-		NoPin: s.ForService,
+		Symptom: res.Failure.Symptom, Focus: res.Focus,
 	}
 	if s.Command != nil {
 		f.Command = s.Command.ReplayCommand(f.Schedule.String())
@@ -49,17 +47,10 @@ func (r result) story() string {
 	}, ", and ")
 }
 
-var variablePart = regexp.MustCompile(`"(\\.|[^"\\])*"|0x[0-9a-f]+|([0-9.]+([nµm]?s|m|h))+|[0-9]+`)
-
-// signature identifies how a run failed: by the assertion's line, or else by the first line of the
-// message without its names and numbers. It is empty if the run did not fail.
+// signature is that of the run's failure, or "" if it did not fail.
 func (r result) signature() string {
-	switch {
-	case r.Failure == nil:
+	if r.Failure == nil {
 		return ""
-	case r.Failure.Site != "":
-		return r.Failure.Site
 	}
-	first, _, _ := strings.Cut(r.Failure.Text, "\n")
-	return "message: " + variablePart.ReplaceAllString(first, "_")
+	return r.Failure.Signature()
 }

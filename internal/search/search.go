@@ -34,6 +34,14 @@ type SkipError struct{ Log []string }
 
 func (e *SkipError) Error() string { return strings.Join(e.Log, "\n") }
 
+// CleanError means that the test failed in the run without faults.
+type CleanError struct {
+	text    string
+	Finding report.Finding
+}
+
+func (e *CleanError) Error() string { return e.text }
+
 // Run searches until the plan or the budget is exhausted, or ctx ends. It returns an error if the
 // configuration is invalid, if the run without faults does not pass, or if it cannot write the HTML
 // report.
@@ -73,6 +81,9 @@ type search struct {
 	shortFaults map[uint64]shortFault  // by hash of the schedule
 	followed    map[schedule.Step]bool // see noteFailedWrite
 	confirmed   int
+
+	isLateInputUnreliable bool // see distrustsLateInput
+
 	optionalCut int                  // the cut schedules of the core that it does not need
 	uncounted   int                  // runs that do not count against MaxRuns
 	starting    int                  // jobs whose first run Report.Runs does not count yet

@@ -86,6 +86,7 @@ func (s *search) resetTally() {
 	for _, name := range report.TierNames {
 		r.Tiers = append(r.Tiers, report.Tier{Name: name})
 	}
+	s.isLateInputUnreliable = false
 	clear(s.tried)
 	clear(s.followed)
 	clear(s.shortFaults)

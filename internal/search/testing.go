@@ -15,30 +15,36 @@ import (
 // This file connects a search to the test that runs it.
 
 // InTest is Run for the test c.TB. It replays the schedule in the environment, unless c has one. It
-// stops the test if Run returns an error, and skips it if ctx is canceled before a failure is found.
-func InTest(ctx context.Context, c Config) *report.Report {
+// stops the test if Run returns an error.
+func InTest(c Config) *report.Report {
 	t := c.TB
 	t.Helper()
-	if text := os.Getenv(report.ReplayVariable); text != "" && len(c.Replay) == 0 {
-		faults, err := schedule.Parse(text)
+	if len(c.Replay) == 0 {
+		faults, err := ReplayOfEnvironment()
 		if err != nil {
 			t.Fatal(err)
 		}
 		c.Replay = faults
 	}
-	limited, cancel := beforeDeadline(ctx, t)
+	ctx, cancel := BeforeDeadline(t)
 	defer cancel()
-	r, err := Run(limited, c, testReporter{t})
+	r, err := Run(ctx, c, testReporter{t})
 	var skipped *SkipError
-	switch found := r != nil && len(r.Failures) > 0; {
-	case ctx.Err() != nil && !found:
-		t.Skip(context.Cause(ctx))
+	switch {
 	case errors.As(err, &skipped):
 		t.Skip(skipped)
 	case err != nil:
 		t.Fatalf("explore: %v", err)
 	}
 	return r
+}
+
+// ReplayOfEnvironment returns the schedule in report.ReplayVariable, or nil if that is empty.
+func ReplayOfEnvironment() (schedule.Schedule, error) {
+	if text := os.Getenv(report.ReplayVariable); text != "" {
+		return schedule.Parse(text)
+	}
+	return nil, nil
 }
 
 // RequirePass fails the test unless some schedule has passed and none has failed.
@@ -57,18 +63,6 @@ func RequirePass(t testing.TB, r *report.Report) {
 	}
 }
 
-// Once runs only the run without faults, with its cleanups. It returns a failure instead of
-// reporting it to c.TB.
-func Once(c Config) error {
-	ctx, cancel := beforeDeadline(context.Background(), c.TB)
-	defer cancel()
-	s, err := newSearch(ctx, c, testReporter{c.TB})
-	if err == nil {
-		_, err = s.cleanRun()
-	}
-	return err
-}
-
 // testReporter shows progress only under go test -v.
 type testReporter struct{ t testing.TB }
 
@@ -83,8 +77,9 @@ func (r testReporter) Progress(line string) {
 // deadlineMargin is the time left before the deadline of go test for printing the report.
 const deadlineMargin = 3 * time.Second
 
-// beforeDeadline returns a context that ends shortly before the test's deadline.
-func beforeDeadline(ctx context.Context, t testing.TB) (context.Context, context.CancelFunc) {
+// BeforeDeadline returns a context that ends shortly before the test's deadline.
+func BeforeDeadline(t testing.TB) (context.Context, context.CancelFunc) {
+	ctx := context.Background()
 	if end, ok := wait.TestDeadline(t); ok {
 		return context.WithDeadline(ctx, end.Add(-min(deadlineMargin, time.Until(end)/2)))
 	}

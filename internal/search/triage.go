@@ -79,8 +79,7 @@ func (s *search) file(found report.Finding) {
 	s.mu.Lock() // jobs may be running if the failure is known
 	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
-	counts := func(f report.Finding) bool { return f.Confirmed || s.ForService }
-	if counts(found) && (i < 0 || !counts(s.report.Failures[i])) {
+	if s.Counts(found) && (i < 0 || !s.Counts(s.report.Failures[i])) {
 		s.confirmed++
 	}
 	if i < 0 {
@@ -90,10 +89,12 @@ func (s *search) file(found report.Finding) {
 	known := &s.report.Failures[i]
 	if found.Confirmed || found.Reproduced > known.Reproduced {
 		found.Similar = known.Similar
-		*known, found = found, *known
+		*known, found = found, *known // the replaced finding becomes a similar one
 	}
 	known.AddCauses(found)
-	if len(found.Schedule) > 0 && !slices.Equal(found.Schedule, known.Schedule) && !slices.ContainsFunc(known.Similar, func(s schedule.Schedule) bool { return slices.Equal(s, found.Schedule) }) {
+	isSame := func(s schedule.Schedule) bool { return slices.Equal(s, found.Schedule) }
+	isListed := isSame(known.Schedule) || slices.ContainsFunc(known.Similar, isSame)
+	if len(found.Schedule) > 0 && !isListed {
 		known.Similar = append(known.Similar, found.Schedule)
 	}
 }

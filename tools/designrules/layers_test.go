@@ -56,7 +56,8 @@ var layers = []layer{
 
 	// The Go API.
 	{"internal", "backend"},
-	{"internal", "check/... core"},
+	{"internal", "check/..."},
+	{"internal", "core"},
 	{"internal", "check/wait"},
 	{"", "fakekafka"},
 
@@ -69,7 +70,10 @@ var layers = []layer{
 	{"internal/search", "inject"},
 	{"internal/search", "cause judge"},
 	{"internal", "search"},
-	{"", "explore schemaregistry servicetest/..."},
+	{"servicetest/internal", "verdict"},
+	{"servicetest/internal", "report"},
+	{"servicetest/internal", "traffic"},
+	{"", "explore schemaregistry servicetest"},
 
 	// The command.
 	{"cmd/fakekafka/internal", "program"},

@@ -77,7 +77,9 @@ func (g *churn) observe(e *groups.Event, lifecycle int) {
 		if c.last != nil && c.last.Kind != c.out.Kind {
 			c.returns = 0
 		}
-		c.last, c.out, c.returns = c.out, nil, c.returns+1
+		c.last = c.out
+		c.out = nil
+		c.returns++
 	}
 }
 

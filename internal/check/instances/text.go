@@ -22,9 +22,12 @@ type entry struct {
 	errors          []journal.ClientError
 }
 
-// String returns indented lines, each after a line break. It looks up the goroutines now, which is
-// expensive, so call it only for a failure that is shown.
-func (r Report) String() string {
+// String returns the result of Lines, indented and each after a line break.
+func (r Report) String() string { return textfmt.Lines(r.Lines()) }
+
+// Lines describes the instances. It looks up the goroutines now, which is expensive, so call it only
+// for a failure that is shown.
+func (r Report) Lines() []string {
 	var places map[goroutines.Label][]goroutines.Place
 	if slices.ContainsFunc(r.instances, func(in *instance) bool { return in.Label != 0 }) {
 		places = goroutines.Places()
@@ -53,7 +56,7 @@ func (r Report) String() string {
 	if omitted > 0 {
 		lines = append(lines, "… and the state of "+textfmt.Count(omitted, "more instance"))
 	}
-	return textfmt.Lines(lines)
+	return lines
 }
 
 func (in *instance) entry(places []goroutines.Place) *entry {

@@ -11,6 +11,8 @@ type Symptom struct {
 	WrongValue                   bool // a record may have a value that no run without faults writes
 	// Opaque means that the assertion is the user's own, so it may be about anything.
 	Opaque bool
+	// Detail is a pointer that the search passes on with its finding, for the code that made the assertion.
+	Detail any
 }
 
 // OwnCheck is the symptom of the user's own assertion or check command.

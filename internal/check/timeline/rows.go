@@ -14,6 +14,9 @@ type row struct {
 	event int // index of the first event
 	times int // not printed, because the history drops some repetitions
 	last  time.Time
+
+	summary    string // if set, it describes several events, of any members
+	followsGap bool   // the rows before it are omitted
 }
 
 // subject identifies whom an event is about: a member, or a client that has no member ID.
@@ -46,7 +49,7 @@ func rows(events []model.Event, from int) []row {
 		case model.EventRefused, model.EventFenced, model.EventToldToRebalance:
 		default:
 			delete(repeated, who)
-			all = append(all, row{i, 1, e.At})
+			all = append(all, row{event: i, times: 1, last: e.At})
 			continue
 		}
 		what := repetition{e.Epoch, e.InstanceID, Describe(*e)}
@@ -59,7 +62,7 @@ func rows(events []model.Event, from int) []row {
 			repeated[who] = map[repetition]int{}
 		}
 		repeated[who][what] = len(all)
-		all = append(all, row{i, 1, e.At})
+		all = append(all, row{event: i, times: 1, last: e.At})
 	}
 	return all
 }

@@ -78,11 +78,19 @@ func table(events []model.Event, n display.Numbers, shown []row, start time.Time
 		if len(shown) == 0 || shown[0].event != i {
 			continue
 		}
+		r := shown[0]
+		shown = shown[1:]
+		if r.followsGap {
+			fmt.Fprintf(w, "   …\t%s\t\t…\n", groupCell(""))
+		}
+		if r.summary != "" {
+			fmt.Fprintf(w, "   +%.3fs\t%s\t\t%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), r.summary)
+			continue
+		}
 		again := ""
-		if r := shown[0]; r.times > 1 {
+		if r.times > 1 {
 			again = fmt.Sprintf(" (repeated until +%.3fs)", r.last.Sub(start).Seconds())
 		}
-		shown = shown[1:]
 		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), display.Name(memberText(e, n, lastID)), display.OneLine(Describe(e)), again)
 	}
 	w.Flush()

@@ -27,6 +27,9 @@ type Config struct {
 	// Finish is called when Test has returned without a failure.
 	Finish func(*Run)
 
+	// ProcessWide is called before t.Setenv or t.Chdir, with that name. An error stops the run.
+	ProcessWide func(method string) error
+
 	Schedule schedule.Schedule
 	Limits   plan.Limits
 	Baseline plan.Baseline // zero in the first run
@@ -37,7 +40,6 @@ type Config struct {
 
 	Brokers          int
 	InMemory, Bubble bool
-	Parallel         bool // other runs may execute at the same time
 	Chart            bool // a failed run keeps its rebalance chart
 	RunTimeout       time.Duration
 	// Recovery is the least that a shortened wait allows an application to recover from a fault.

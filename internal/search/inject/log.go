@@ -27,6 +27,7 @@ type runLog struct {
 	partial []byte   // a line of write that has not ended
 
 	faults, others int // marks
+	firstFault     int // the index in kept of its mark
 	written        bool
 }
 
@@ -71,6 +72,17 @@ func (l *runLog) mark(text string, fault bool) {
 	}
 	l.kept = append(append(l.kept, l.last(logBefore)...), "--- "+text+" ---")
 	l.recent, l.omitted = nil, 0
+	if fault && l.faults == 1 {
+		l.firstFault = len(l.kept) - 1
+	}
+}
+
+// focus returns the report.Focus of lines.
+func (l *runLog) focus() int {
+	if l.faults == 0 || !l.written {
+		return len(l.lines())
+	}
+	return l.firstFault
 }
 
 // last returns up to n recent lines, after a line that counts the omitted ones.

@@ -61,7 +61,24 @@ func TestTimelineWithoutAFaultShowsItsStartAndEnd(t *testing.T) {
 	for i := range 100 {
 		tr.addStep(schedule.Step{Process: "w", API: fakekafka.Produce, Occurrence: i + 1}, "", false)
 	}
+	text, _ := tr.format()
 	for _, want := range []string{" 1st Produce", " 10th Produce", "… 70 steps", " 81st Produce", " 100th Produce"} {
-		require.Contains(t, tr.String(), want)
+		require.Contains(t, text, want)
 	}
+}
+
+func TestFocusIsTheLineOfTheFirstFault(t *testing.T) {
+	var tr trace
+	var l runLog
+	for i := range 100 {
+		tr.addStep(schedule.Step{Process: "w", API: fakekafka.Produce, Occurrence: i + 1}, "", false)
+		l.add("line")
+		if i == 40 || i == 80 {
+			tr.add("w", fmt.Sprint("fault ", i), true)
+			l.mark(fmt.Sprint("fault ", i), true)
+		}
+	}
+	text, focus := tr.format()
+	require.Contains(t, strings.Split(text, "\n")[focus], "fault 40")
+	require.Contains(t, l.lines()[l.focus()], "fault 40")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -28,6 +29,7 @@ type Result struct {
 	Failure  *Message // the first one
 	Timeline string
 	Logs     []string
+	Focus    report.Focus
 	Chart    []byte
 
 	Ending Ending
@@ -107,7 +109,8 @@ func (r *Run) result() Result {
 		first := r.t.failures[0]
 		first.err = nil // it may refer to the whole cluster
 		res.Failure = &first
-		res.Timeline = r.rec.trace.String()
+		res.Timeline, res.Focus.Timeline = r.rec.trace.format()
+		res.Focus.Log = r.t.log.focus()
 	}
 	return res
 }

@@ -42,7 +42,7 @@ type Run struct {
 // newRun must be called in the run's bubble, if it has one.
 func newRun(p *Config, t testing.TB) *Run {
 	r := &Run{Config: p, bubbleID: bubble.Current(), clock: waitClock{start: time.Now()}}
-	r.t = newRunTB(t, p.Name, p.Parallel, &r.clock)
+	r.t = newRunTB(t, p.Name, p.ProcessWide, &r.clock)
 	r.rec = newRecorder(&r.mu, p.Baseline)
 	r.faults = newInjector(p, r.rec, r.t, &r.clock)
 	return r

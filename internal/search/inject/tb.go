@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -25,23 +26,13 @@ const (
 	maxMessageLen = 8 << 10 // bytes
 )
 
-// Message is a failure reported during a run.
-type Message struct {
-	Site    string // file:line of the assertion, if known
-	Text    string
-	Symptom symptom.Symptom
-	err     error // set if the failure was reported as a single error value
-	// HeldFor is set if the test's own goroutine reported it after a fault had kept it waiting so long.
-	HeldFor time.Duration
-}
-
 // runTB is the testing.TB of one run. It keeps failures away from the real test.
 type runTB struct {
 	testing.TB  // for ArtifactDir; nil under the command, whose scenario does not call that
 	name        string
 	ctx         context.Context
 	cancel      context.CancelFunc
-	parallel    bool
+	processWide func(method string) error
 	clock       *waitClock
 	waitExpired atomic.Bool // the test's latest wait has failed
 
@@ -51,12 +42,13 @@ type runTB struct {
 	log      runLog
 	cleanups []func()
 	skipped  bool
+	echo     io.Writer // if set, it gets the log too
 
 	onFailure func() // see Run.OnFailure
 }
 
-func newRunTB(t testing.TB, name string, parallel bool, clock *waitClock) *runTB {
-	tb := &runTB{TB: t, name: name, parallel: parallel, clock: clock, helpers: map[uintptr]struct{}{}}
+func newRunTB(t testing.TB, name string, processWide func(string) error, clock *waitClock) *runTB {
+	tb := &runTB{TB: t, name: name, processWide: processWide, clock: clock, helpers: map[uintptr]struct{}{}}
 	tb.ctx, tb.cancel = context.WithCancel(context.Background())
 	return tb
 }
@@ -201,6 +193,20 @@ func (t *runTB) fail(text string, args []any) {
 func (t *runTB) Log(args ...any) {
 	text := fmt.Sprintln(args...)
 	t.withLog(func(l *runLog) { l.add(text) })
+	if echo := t.echoing(); echo != nil {
+		site, _ := t.site()
+		_, _ = io.WriteString(echo, report.Located(site, strings.TrimRight(text, "\n"))+"\n")
+	}
+}
+
+// echoing returns the writer that gets a copy of the log, or nil.
+func (t *runTB) echoing() io.Writer {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.failures) > 0 {
+		return nil
+	}
+	return t.echo
 }
 
 // withLog changes the log, which ends at the first failure.
@@ -230,6 +236,9 @@ type logWriter struct{ t *runTB }
 
 func (w logWriter) Write(p []byte) (int, error) {
 	w.t.withLog(func(l *runLog) { l.write(p) })
+	if echo := w.t.echoing(); echo != nil {
+		return echo.Write(p)
+	}
 	return len(p), nil
 }
 
@@ -269,7 +278,7 @@ func (t *runTB) TempDir() string {
 }
 
 func (t *runTB) Setenv(key, value string) {
-	t.requireSerial("Setenv")
+	t.must(t.processWide("Setenv"))
 	old, had := os.LookupEnv(key)
 	t.must(os.Setenv(key, value))
 	t.Cleanup(func() {
@@ -282,17 +291,11 @@ func (t *runTB) Setenv(key, value string) {
 }
 
 func (t *runTB) Chdir(dir string) {
-	t.requireSerial("Chdir")
+	t.must(t.processWide("Chdir"))
 	old, err := os.Getwd()
 	t.must(err)
 	t.must(os.Chdir(dir))
 	t.Cleanup(func() { t.must(os.Chdir(old)) })
-}
-
-func (t *runTB) requireSerial(method string) {
-	if t.parallel {
-		t.Fatalf("t.%s affects the whole process and cannot be used with Scenario.Parallel", method)
-	}
 }
 
 func (t *runTB) must(err error) {

@@ -83,10 +83,12 @@ const cleanLinesAtStart, cleanLinesAtEnd = 10, 20
 
 func (l traceLine) isFault() bool { return l.fault }
 
-func (t *trace) String() string {
+// format returns the timeline and its report.Focus.
+func (t *trace) format() (text string, focus int) {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	hidden, atStart, atEnd := 0, 0, linesAtEnd
+	step := 1 // what a line adds to focus
 	if !slices.ContainsFunc(t.lines, traceLine.isFault) {
 		atStart, atEnd = cleanLinesAtStart, cleanLinesAtEnd
 	}
@@ -99,15 +101,18 @@ func (t *trace) String() string {
 		if hidden > 0 {
 			fmt.Fprintf(w, "\t\t… %s\n", textfmt.Count(hidden, "step"))
 			hidden = 0
+			focus += step
 		}
 		who := textfmt.Printable(l.process)
 		if l.fault {
 			who = "FAULT"
+			step = 0
 		}
+		focus += step
 		fmt.Fprintf(w, "%.3fs\t%s\t%s\n", l.at.Seconds(), who, l.text)
 	}
 	w.Flush()
-	return strings.TrimSuffix(b.String(), "\n")
+	return strings.TrimSuffix(b.String(), "\n"), focus
 }
 
 // showInTrace leaves out lookups, which rarely explain a failure.

@@ -20,7 +20,8 @@ type Options struct {
 	Brokers                 int
 	Bubble                  bool
 	Command                 bool     // the command runs the search, so a worker may exit at any error
-	Ordered                 bool     // a promise is about the order of records
+	OrderedCalls            bool     // the core looks for External steps that overtake each other
+	OrderedProduces         bool     // likewise for Produce requests
 	Promised                []string // the topics that have a promise
 	Complete                []string // those with a promise that no record is missing
 }

@@ -91,11 +91,10 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	// Of concurrent effects, the first to arrive may be the last of its key, which nothing overtakes.
 	const concurrent = 4
 	early := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > concurrent || isRead(v) })
-	if c.Ordered {
+	if c.OrderedCalls {
 		addToCore(schedule.Calls, []schedule.Kind{schedule.Stall}, early)
 	}
-	// Package servicetest has no promise, and omits these: a Produce rarely overtakes another one.
-	if c.Ordered && len(c.Promised) > 0 {
+	if c.OrderedProduces {
 		addToCore(schedule.Produces, []schedule.Kind{schedule.Stall}, early)
 	}
 	writes, reads := firstOccurrences(visits)

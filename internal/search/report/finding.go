@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -32,11 +33,16 @@ type Finding struct {
 	Story               string       // the faults as they happened
 	Test                string       // its name
 	Command             []shell.Line // that replays it, if the search is the command's
-	NoPin               bool         // the test has no scenario for explore.Replay
-	Flaky               bool         // it is in Report.Flaky
+	Symptom             symptom.Symptom
+	Focus               Focus
+	Flaky               bool // it is in Report.Flaky
 	TimedOut            bool
 	Replays, Reproduced int
 }
+
+// Focus has the indexes of the lines of Timeline and Log that show the first fault. Without a fault,
+// they are the numbers of lines.
+type Focus struct{ Timeline, Log int }
 
 // note is a labeled line, such as the replay command.
 type note struct{ Label, Text string }
@@ -100,17 +106,21 @@ func (f Finding) notes() (notes []note) {
 	if !f.Confirmed {
 		notes = append(notes, note{"not confirmed", f.Doubt()})
 	}
-	replay := f.Command
-	if replay == nil {
-		replay = shell.Lines(f.testCommand)
-	}
-	for _, line := range replay {
+	for _, line := range f.Replay() {
 		notes = append(notes, note{line.Label("replay"), line.Text})
 	}
-	if f.Command == nil && !f.NoPin {
+	if f.Command == nil {
 		notes = append(notes, note{"pin", fmt.Sprintf("explore.Replay(t, scenario, %q)", f.Schedule)})
 	}
 	return notes
+}
+
+// Replay returns the command that replays the finding, for each of the system's shells.
+func (f Finding) Replay() []shell.Line {
+	if f.Command != nil {
+		return f.Command
+	}
+	return shell.Lines(f.testCommand)
 }
 
 // testCommand returns the call of go test that replays the finding.

@@ -1,0 +1,200 @@
+package servicetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
+	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// A faultSearch is the subtest Faults. A problem that loses nothing neither ends one of its runs nor
+// the search, so that it cannot hide a loss.
+type faultSearch struct {
+	suite *suite
+	play  func(*testbed)
+
+	mu       sync.Mutex
+	known    knowledge // the first run adds to it
+	hasRun   bool
+	problems []*report.Problem // of the first run
+	total    summary
+}
+
+func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
+	replay, err := search.ReplayOfEnvironment()
+	if err != nil {
+		t.Fatalf("servicetest: %v", err)
+	}
+	f := &faultSearch{suite: s, play: sub.play, known: s.known}
+	c := search.Config{
+		Name: t.Name(), TB: t, Options: s.options(searched), Test: f.run, Replay: replay, Ordered: s.service.Ordered,
+		Faults: faultKinds, Filter: isWantedFault, CoreOnly: true, NoBubbles: true,
+		Parallel: s.profile.instances, Admit: s.admit, ProcessWide: s.allowProcessWide,
+		MaxFailures: 1, Counts: func(f searchreport.Finding) bool { return problemOfFinding(f).Kind.IsConclusive() },
+		RunTimeout: time.Hour, // each wait has its own limit
+	}
+	if s.clusters != nil {
+		c.Parallel = min(c.Parallel, cap(s.clusters))
+	}
+	r, err := search.Run(ctx, c, quiet{})
+	f.mu.Lock() // an abandoned run may still be executing
+	defer f.mu.Unlock()
+	return f.outcome(ctx, t, r, err)
+}
+
+var faultKinds = []schedule.Kind{
+	schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
+	schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,
+}
+
+func isWantedFault(f schedule.Fault) bool {
+	switch f.Kind {
+	case schedule.CrashBefore: // it comes after a write to a database that the search cannot see
+		return !schedule.IsEffect(f.Step.API)
+	case schedule.DropConnection: // it is the rejected write of a database
+		return f.Step.API == fakekafka.External
+	}
+	return true
+}
+
+// quiet hides the progress of the search, which would show each problem before its report.
+type quiet struct{}
+
+func (quiet) Progress(string) {}
+func (quiet) Notice(string)   {}
+
+// run is one run of the search.
+func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster) {
+	f.mu.Lock()
+	known, isFirst := f.known, !f.hasRun
+	f.hasRun = true
+	f.mu.Unlock()
+
+	b := f.suite.newTestbed(t.Context(), known)
+	b.run(t, k, f.play)
+	news := slices.DeleteFunc(slices.Clone(b.noted), func(p *report.Problem) bool { return known.problems[p.Kind] })
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.total.add(b.summary())
+	if isFirst {
+		f.known, f.problems = known.with(b), b.noted
+	} else if len(news) > 0 && core.Of(k).Options.Search.HasFaults() {
+		b.fail(news[0])
+	}
+}
+
+// outcome turns the result of the search into problems, and logs what it has covered.
+func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport.Report, err error) outcome {
+	o := outcome{problems: f.problems}
+	other := func(text string) {
+		o.problems = append(o.problems, problemOf(&inject.Message{Text: text}, nil))
+	}
+	if r != nil {
+		for _, found := range r.Failures {
+			o.problems = append(o.problems, problemOfFinding(found))
+		}
+	}
+	var clean *search.CleanError
+	isCut := err != nil || r.Inconclusive
+	switch {
+	case errors.As(err, &clean):
+		o.problems = append(o.problems, problemOfFinding(clean.Finding))
+	case errors.As(err, new(*search.SkipError)) && ctx.Err() == nil:
+		t.Log(err)
+		o.skipped = true
+	case isCut && errors.Is(ctx.Err(), context.Canceled):
+		t.Log(context.Cause(ctx))
+		o.skipped = true
+	case isCut && ctx.Err() != nil:
+		o.problems = append(o.problems, f.suite.outOfTime())
+	case err != nil:
+		other(err.Error())
+	case len(o.problems) > 0:
+	case r.Passed == 0 && len(r.Killed) > 0:
+		t.Log("on Windows, the child did not handle the console break of a graceful stop")
+		o.skipped = true
+	case r.Passed == 0:
+		other("no schedule ran with all of its faults, so nothing was tested")
+	default:
+		t.Log(f.coverage(r))
+	}
+	return o
+}
+
+func (f *faultSearch) coverage(r *searchreport.Report) string {
+	lines := []string{fmt.Sprintf("servicetest: %s passed in %s with %s", textfmt.Count(r.Passed, "schedule"), textfmt.Count(r.Runs, "run"), f.total)}
+	if len(r.NotFired) > 0 {
+		lines = append(lines, fmt.Sprintf("not covered: %s with a fault that never fired, such as %s", textfmt.Count(len(r.NotFired), "schedule"), r.NotFired[0]))
+	}
+	if len(r.Killed) > 0 {
+		lines = append(lines, fmt.Sprintf("not covered on Windows: %s with a graceful stop", textfmt.Count(len(r.Killed), "schedule")))
+	}
+	if len(r.Flaky) > 0 {
+		lines = append(lines, fmt.Sprintf("flaky: the service stalled in %s, and in no replay: %s", textfmt.Count(len(r.Flaky), "run"), r.Flaky[0].Message))
+	}
+	for _, text := range r.Uncovered {
+		lines = append(lines, "not covered: "+text)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// problemOfFinding adds the fault, the cause and the replay to the problem of a failed run.
+func problemOfFinding(f searchreport.Finding) *report.Problem {
+	const rowsBeforeFault = 3
+	p := problemOf(&inject.Message{Site: f.Site, Text: f.Message, Symptom: f.Symptom}, nil)
+	p.Whole = fmt.Sprintf("%s\nthe steps around the faults:\n%s\nthe log:\n%s\n", p.Whole, f.Timeline, strings.Join(f.Log, "\n"))
+	p.Log = lastLines(f.Log)
+	if len(f.Schedule) == 0 {
+		return p
+	}
+	p.Event = f.Story
+	if cause := f.Diagnosis(); cause != "" {
+		p.Cause = cause
+	}
+	if !f.Confirmed {
+		p.Facts = slices.Insert(slices.Clone(p.Facts), 0, "not confirmed: "+f.Doubt())
+	}
+	for _, line := range f.Replay() {
+		p.Replay = append(p.Replay, line.Label("replay")+": "+line.Text)
+	}
+	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
+	p.Timeline = steps[:min(len(steps), report.TimelineRows+rowsBeforeFault)]
+	p.Log = f.Log[min(f.Focus.Log+1, len(f.Log)):] // the lines after the mark of the fault
+	return p
+}
+
+// inWaves is the workload of each run of the search. A fault hits the first waves, and the commit of
+// a later wave then passes over any record that the service has dropped.
+func inWaves(b *testbed) {
+	wave, laterWaves := b.profile.inputFor(time.Second, 4, 12), 2
+	if b.profile.waitsForBytes() && wave >= minBacklog { // each wave, and the stop, would wait for a fetch
+		laterWaves = 1
+		b.endsWithCrash = true
+	}
+	if b.known.problems[verdict.Uncommitted] {
+		b.checker.IgnoreCommits()
+	}
+	b.commitFirstOffsets()
+	b.input.SendToAll(wave)
+	b.event("one instance had started, and no fault had happened")
+	b.start("a")
+	b.await(func() bool { return b.k.Requests(fakekafka.Fetch).Count() > 0 })
+	for range laterWaves {
+		b.linger(time.Second+2*b.profile.latency, b.handledSoFar())
+		b.input.SendToAll(wave)
+	}
+}

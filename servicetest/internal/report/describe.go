@@ -1,0 +1,176 @@
+package report
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
+	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// Describe words a finding. It sets neither the event nor the timeline.
+func (e *Evidence) Describe(f verdict.Finding) *Problem {
+	p := &Problem{Kind: f.Kind, LacksResults: f.Kind == verdict.Lost || f.Kind == verdict.Stuck}
+	if f.Kind == verdict.Wrong || f.Kind == verdict.Misuse {
+		p.Signature = strconv.Itoa(int(f.Rule))
+	}
+	in, out := e.Contract.In, e.Contract.Out
+	say := func(format string, args ...any) { p.Headline = fmt.Sprintf(format, args...) }
+	written := func(r *match.Record) string { return fmt.Sprintf("%s: %s", r, e.wrote(r.Partition, r.Offset)) }
+	switch f.Rule {
+	case verdict.NoOutput, verdict.NoEffect, verdict.NoLetter, verdict.NoCommit:
+		e.describeUnfinished(p, f)
+	case verdict.UnknownOutput:
+		say("topic %s has a record that is the output of no input", out)
+		p.Facts = []string{written(f.Record)}
+		if f.Wanted != nil {
+			p.Facts = append(p.Facts, fmt.Sprintf("the closest expected output is that of %s: %s", e.name(f.Input), f.Wanted))
+			p.Facts = append(p.Facts, f.Differences...)
+		}
+	case verdict.UnwantedEffect:
+		say("%s has an effect in the database, but should have none", e.name(f.Input))
+		p.Facts = []string{"input: " + f.Input.Record.String()}
+	case verdict.HandledAborted:
+		say("%s was handled, although its transaction was aborted", e.name(f.Input))
+		p.Cause = "the consumer reads aborted records; it needs the isolation level read_committed"
+	case verdict.DuplicateOutput:
+		say("%s has a duplicate output, %s", e.name(f.Input), e.whyOnce())
+		p.Facts = []string{written(f.Earlier), written(f.Record), e.deliveries(f.Input)}
+		p.Symptom = symptom.Symptom{Topic: out, Repeated: true}
+	case verdict.DuplicateEffect:
+		say("%s has a duplicate effect, %s", e.name(f.Input), e.whyOnce())
+		p.Facts = []string{fmt.Sprintf("Service.Stored got %d and wants %d", f.Effects, f.Input.Effects), e.deliveries(f.Input)}
+		p.Symptom = symptom.Symptom{Repeated: true}
+	case verdict.DuplicateLetter:
+		say("%s was parked twice, or both parked and handled, %s", e.name(f.Input), e.whyOnce())
+		p.Facts = []string{e.deliveries(f.Input)}
+	case verdict.OutOfOrder, verdict.SplitKey:
+		where := "after"
+		if f.Rule == verdict.SplitKey {
+			where = "in another partition than"
+		}
+		say("the outputs of key %.80q are out of order: that of %s is %s that of %s", f.Input.Record.Key, e.name(f.Input), where, e.name(f.Other))
+		p.Facts = []string{written(f.Earlier), written(f.Record)}
+		p.Symptom = symptom.Symptom{Topic: out, Reordered: true}
+	case verdict.CommitBeyondEnd:
+		_, by := e.commitPast(verdict.Place{Partition: f.Commit.Partition, Offset: f.Bound})
+		say("%s committed offset %d of %s-%d, which ends at %d, so a restart would not continue at the next input",
+			instance(by), f.Commit.Offset, in, f.Commit.Partition, f.Bound)
+	case verdict.CommitMovedBack:
+		say("the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed", in, f.Commit.Partition, f.Bound, f.Commit.Offset)
+	case verdict.SameMatchers:
+		say("the outputs of inputs %d and %d cannot be told apart; make each matcher of Service.Output unique, for example with an ID from its input",
+			f.Other.Number, f.Input.Number)
+		if f.Record != nil {
+			p.Facts = []string{"both match " + f.Record.String()}
+		} else {
+			p.Facts = []string{"both are " + f.Wanted.String()}
+		}
+	case verdict.InvalidMatcher:
+		say("Service.Output(%d) is invalid: %v", f.Input.Number, f.Err)
+	}
+	return p
+}
+
+func (e *Evidence) whyOnce() string {
+	if e.Contract.ExactlyOnce {
+		return "although ExactlyOnce is set"
+	}
+	return "although nothing was disturbed"
+}
+
+// deliveries tells a redelivery from an input that the service has received once and handled twice.
+func (e *Evidence) deliveries(in *verdict.Input) string {
+	var all []string
+	for _, f := range e.Fetches {
+		if f.has(in.Place()) {
+			all = append(all, fmt.Sprintf("by %s at %s", instance(f.By), e.timeOf(f.At)))
+		}
+	}
+	if len(all) == 0 {
+		return "no instance has fetched the input"
+	}
+	return fmt.Sprintf("the input was fetched %s: %s", textfmt.Times(len(all)), textfmt.JoinFirst(all, 3))
+}
+
+func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
+	const maxNumbers = 8
+	what, u := "is not committed", f.Unfinished
+	p.Facts = []string{"input: " + f.Input.Record.String()}
+	p.Symptom.Missing = f.Rule != verdict.NoCommit
+	switch {
+	case f.Rule == verdict.NoEffect:
+		what = "has no effect in the database"
+		p.Facts = append(p.Facts, fmt.Sprintf("Service.Stored got %d and wants %d", f.Effects, f.Input.Effects))
+	case f.Rule == verdict.NoOutput:
+		what, p.Symptom.Topic = "has no output", e.Contract.Out
+		p.Facts = append(p.Facts, fmt.Sprintf("wanted in %s: %s", e.Contract.Out, f.Wanted))
+	case f.Rule == verdict.NoLetter:
+		what, p.Symptom.Topic = "has no dead letter", e.Contract.DeadLetters[0]
+		p.Facts = append(p.Facts, "the service parks this input when nothing is disturbed")
+	case !f.Input.HasResult():
+		p.Facts = append(p.Facts, "it is filtered or invalid, so it needs only a commit")
+	}
+	if p.Symptom.Missing {
+		p.Facts = append(p.Facts, e.elsewhere(u)...)
+	}
+	var numbers []string
+	for _, n := range u.Numbers {
+		numbers = append(numbers, strconv.Itoa(n))
+	}
+	p.Facts = append(p.Facts, fmt.Sprintf("unfinished inputs: %d of %d (%s)", len(u.Numbers), u.Sent, textfmt.JoinFirst(numbers, maxNumbers)))
+	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f))
+	if u.WasRemoved {
+		p.Cause = "its effect was in the database, and was later removed"
+	} else if u.IsCommitted && !u.IsParked {
+		p.Cause = e.causeOfLoss(f.Input.Place())
+	}
+}
+
+// elsewhere lists the places that may have a missing result.
+func (e *Evidence) elsewhere(u verdict.Unfinished) (lines []string) {
+	if u.IsParked {
+		lines = append(lines, "it was parked, although nothing disturbed its handling")
+	}
+	if u.UnmatchedLetters > 0 {
+		lines = append(lines, textfmt.Count(u.UnmatchedLetters, "dead letter")+" could not be matched with exactly one input or output")
+	}
+	if len(e.OtherTopics) > 0 {
+		lines = append(lines, "these topics have records, and are not in Service.Out or Service.DeadLetter: "+textfmt.JoinFirst(e.OtherTopics, textfmt.MaxItems))
+	}
+	return lines
+}
+
+// fate says what the instances have done with an unfinished input.
+func (e *Evidence) fate(f verdict.Finding) string {
+	at := f.Input.Place()
+	switch owner := e.Owners[at.Partition]; {
+	case f.Unfinished.IsCommitted:
+		_, by := e.commitPast(at)
+		return instance(by) + " committed past it"
+	case owner == "":
+		return "no instance owns its partition"
+	case e.lastFetch(func(f Fetch) bool { return f.has(at) }) != nil:
+		return "it was fetched, and " + instance(owner) + " owns its partition"
+	default:
+		return instance(owner) + " owns its partition, but has not fetched it"
+	}
+}
+
+// causeOfLoss says how the committer of a lost input had come past it.
+func (e *Evidence) causeOfLoss(at verdict.Place) string {
+	i, by := e.commitPast(at)
+	if i < 0 {
+		return ""
+	}
+	commit := e.Events[i]
+	committed := fmt.Sprintf("committed offset %d at %s", commit.Offset, e.timeOf(commit.At))
+	fetch := e.lastFetch(func(f Fetch) bool { return f.has(at) && f.By == by && !f.At.After(commit.At) })
+	if fetch == nil {
+		return fmt.Sprintf("%s %s, although it had never fetched the input", instance(by), committed)
+	}
+	return fmt.Sprintf("%s fetched offsets %d to %d at %s, and %s without the result of offset %d",
+		instance(by), fetch.First, fetch.Last, e.timeOf(fetch.At), committed, at.Offset)
+}

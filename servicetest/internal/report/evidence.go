@@ -1,0 +1,199 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// Evidence is what has happened on one cluster. It explains a problem, and never decides one.
+type Evidence struct {
+	Contract verdict.Contract
+	InputAt  func(verdict.Place) *verdict.Input // may return nil
+	Owners   map[int32]string
+
+	Start   time.Time
+	Events  []model.Event // of the group and its processes
+	Numbers display.Numbers
+	Notes   []Note
+
+	Fetches     []Fetch
+	Writers     map[verdict.Place]string // by the start of each batch of the output
+	OtherTopics []string                 // that have records, but are not in the contract
+}
+
+// A Note says what the test has done to the service.
+type Note struct {
+	At   time.Time
+	Text string
+}
+
+// A Fetch is a response with the offsets from First to Last of one partition of the input.
+type Fetch struct {
+	At          time.Time
+	By          string
+	Partition   int32
+	First, Last int64
+}
+
+func (f Fetch) has(at verdict.Place) bool {
+	return f.Partition == at.Partition && f.First <= at.Offset && at.Offset <= f.Last
+}
+
+func instance(name string) string {
+	if name == "" {
+		return "an instance"
+	}
+	return fmt.Sprintf("instance %q", display.Bounded(name))
+}
+
+func (e *Evidence) timeOf(at time.Time) string {
+	return fmt.Sprintf("+%.3fs", at.Sub(e.Start).Seconds())
+}
+
+func (e *Evidence) name(in *verdict.Input) string {
+	return fmt.Sprintf("input %d (%s-%d, offset %d)", in.Number, e.Contract.In, in.Record.Partition, in.Record.Offset)
+}
+
+// commitPast returns the index of the event that first committed past a place, or -1, and its instance.
+func (e *Evidence) commitPast(at verdict.Place) (index int, by string) {
+	pending := "" // the event of a transaction's commit names no client
+	for i, event := range e.Events {
+		switch {
+		case event.Offset <= at.Offset || !slices.Contains(event.Partitions[e.Contract.In], at.Partition):
+		case event.Kind == model.EventOffsetsPending:
+			pending = event.ClientID
+		case event.Kind == model.EventCommitted:
+			return i, cmp.Or(event.ClientID, pending)
+		}
+	}
+	return -1, ""
+}
+
+// lastFetch returns the latest fetch that fits, or nil.
+func (e *Evidence) lastFetch(fits func(Fetch) bool) *Fetch {
+	for _, f := range slices.Backward(e.Fetches) {
+		if fits(f) {
+			return &f
+		}
+	}
+	return nil
+}
+
+// wrote says who wrote the output at a place.
+func (e *Evidence) wrote(partition int32, offset int64) string {
+	writer := ""
+	for start := offset; writer == "" && start >= 0; start-- {
+		writer = e.Writers[verdict.Place{Partition: partition, Offset: start}]
+	}
+	return fmt.Sprintf("%s wrote it to %s-%d, offset %d", instance(writer), e.Contract.Out, partition, offset)
+}
+
+// Explain adds the event, the repeated joins and the timeline to a problem. about is the input that has
+// failed, and may be nil.
+func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
+	notes, commit := e.Notes, -1
+	if about != nil && p.Kind == verdict.Lost {
+		commit, _ = e.commitPast(about.Place())
+	}
+	if commit >= 0 { // the workload may have gone on before it noticed the loss
+		notes = slices.DeleteFunc(slices.Clone(notes), func(n Note) bool { return n.At.After(e.Events[commit].At) })
+	}
+	event := Note{At: e.Start, Text: "the cluster had started"}
+	if len(notes) > 0 {
+		event = notes[len(notes)-1]
+	}
+	p.Event = event.Text
+	if p.Kind == verdict.Stuck || p.Kind == verdict.Unstable || p.Kind == verdict.Uncommitted {
+		p.Facts = append(p.Facts, e.repeatedJoins(event.At, about)...)
+	}
+
+	// The timeline shows the event among the group's own.
+	at := slices.IndexFunc(e.Events, func(other model.Event) bool { return other.At.After(event.At) })
+	if at < 0 {
+		at = len(e.Events)
+	}
+	events := slices.Insert(slices.Clone(e.Events), at, model.Event{At: event.At, Kind: "EVENT", Cause: event.Text})
+	focus := len(events) - 1
+	if commit >= at {
+		focus = commit + 1
+	} else if commit >= 0 {
+		focus = commit
+	}
+	p.Timeline = timeline.Excerpt(events, e.Numbers, e.Start, []int{focus, at}, TimelineRows)
+}
+
+// repeatedJoins shows what the instance that keeps joining had fetched each time. If that is always the same
+// input, its handling probably ends the instance's session.
+func (e *Evidence) repeatedJoins(since time.Time, about *verdict.Input) (lines []string) {
+	const minJoins, maxShown = 5, 3 // two instances need up to four joins each to settle
+	joins, most := map[string][]time.Time{}, ""
+	for _, event := range e.Events {
+		isJoin := event.Kind == model.EventJoined || event.Kind == model.EventRejoined || event.Kind == model.EventReplaced
+		if isJoin && !event.At.Before(since) {
+			joins[event.ClientID] = append(joins[event.ClientID], event.At)
+		}
+	}
+	for _, name := range sorted.Keys(joins) {
+		if e.joinsAfterFetches(name, joins[name]) > e.joinsAfterFetches(most, joins[most]) {
+			most = name
+		}
+	}
+	if len(joins[most]) < minJoins {
+		return nil
+	}
+	lines = []string{fmt.Sprintf("%s has joined %d times since the event; the last input that it had fetched before its latest joins:",
+		instance(most), len(joins[most]))}
+	for _, join := range joins[most][len(joins[most])-maxShown:] {
+		f := e.lastFetch(func(f Fetch) bool {
+			return f.By == most && !f.At.After(join) && (about == nil || f.Partition == about.Record.Partition)
+		})
+		lines = append(lines, "  "+e.timeOf(join)+": "+e.fetched(f))
+	}
+	return lines
+}
+
+// joinsAfterFetches counts the joins, and once more each that follows a fetch of new or repeated input. The
+// other members of a group rejoin just as often as the one that causes the rebalances.
+func (e *Evidence) joinsAfterFetches(name string, joins []time.Time) int {
+	n, next := len(joins), 0
+	for _, f := range e.Fetches {
+		if f.By != name || next == len(joins) || (next > 0 && !f.At.After(joins[next-1])) {
+			continue
+		}
+		for next < len(joins) && joins[next].Before(f.At) {
+			next++
+		}
+		if next < len(joins) {
+			n, next = n+1, next+1
+		}
+	}
+	return n
+}
+
+// fetched names the inputs of a fetch, which may be nil.
+func (e *Evidence) fetched(f *Fetch) string {
+	if f == nil {
+		return "none"
+	}
+	var inputs []*verdict.Input
+	for offset := f.First; offset <= f.Last; offset++ {
+		if in := e.InputAt(verdict.Place{Partition: f.Partition, Offset: offset}); in != nil {
+			inputs = append(inputs, in)
+		}
+	}
+	switch len(inputs) {
+	case 0:
+		return "none"
+	case 1:
+		return e.name(inputs[0])
+	}
+	return fmt.Sprintf("%s, in a fetch that began with %s", e.name(inputs[len(inputs)-1]), e.name(inputs[0]))
+}

@@ -1,0 +1,55 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// A Report has the distinct problems of one call of Run. Its zero value is empty.
+type Report struct{ entries []*entry }
+
+type entry struct {
+	*Problem          // as it was first met
+	subtests []string // that have met it
+}
+
+// Add adds a problem that a subtest has met, and returns the text to print for it. Only the first problem
+// and the first loss get a timeline. A known problem gets one line, and what only a search can add.
+func (r *Report) Add(subtest string, p *Problem) string {
+	i := slices.IndexFunc(r.entries, func(e *entry) bool { return e.Kind == p.Kind && e.Signature == p.Signature })
+	if i < 0 {
+		r.entries = append(r.entries, &entry{p, []string{subtest}})
+		return p.text(len(r.entries) == 1 || p.Kind == verdict.Lost)
+	}
+	known := r.entries[i]
+	if !slices.Contains(known.subtests, subtest) {
+		known.subtests = append(known.subtests, subtest)
+	}
+	headline := fmt.Sprintf("the same problem as in %s, after this event: %s", known.subtests[0], p.Event)
+	if len(p.Replay) == 0 {
+		return heading(headline)
+	}
+	return heading(headline, []string{p.Headline}, labeled("cause", p.Cause), p.Replay)
+}
+
+// Summary returns a line for each problem, the worst first. It returns "" if there is nothing to sum up.
+func (r *Report) Summary() string {
+	if len(r.entries) == 0 || (len(r.entries) == 1 && len(r.entries[0].subtests) == 1) {
+		return ""
+	}
+	if len(r.entries) == 1 {
+		return "1 problem, in " + strings.Join(r.entries[0].subtests, ", ") + "\n"
+	}
+	entries := slices.Clone(r.entries)
+	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(a.Kind, b.Kind) })
+	var lines []string
+	for _, e := range entries {
+		lines = append(lines, strings.Join(e.subtests, ", ")+": "+e.Headline)
+	}
+	return heading(textfmt.Count(len(entries), "problem")+":", lines)
+}

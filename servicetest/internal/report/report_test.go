@@ -1,0 +1,176 @@
+package report
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+var rewrite = flag.Bool("rewrite", false, "write the texts to testdata")
+
+func requireText(t *testing.T, name, got string) {
+	path := filepath.Join("testdata", name+".txt")
+	if *rewrite {
+		require.NoError(t, os.WriteFile(path, []byte(got), 0o644))
+	}
+	want, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.Equal(t, string(want), got)
+}
+
+func at(ms int) time.Time { return time.Unix(0, 0).Add(time.Duration(ms) * time.Millisecond) }
+
+// input returns the input at an offset of partition 0. Its number is twice that offset.
+func input(offset int64) *verdict.Input {
+	in := &verdict.Input{Number: int(2 * offset), Record: fakekafka.KV("key", fmt.Sprint("order ", 2*offset)), Effects: 1}
+	in.Record.Offset = offset
+	return in
+}
+
+func (e *Evidence) add(ms int, kind model.EventKind, client, cause string) {
+	e.Events = append(e.Events, model.Event{At: at(ms), Kind: kind, ClientID: client, Cause: cause})
+}
+
+func (e *Evidence) commit(ms int, client string, partition int32, offset int64) {
+	e.Events = append(e.Events, model.Event{
+		At: at(ms), Kind: model.EventCommitted, ClientID: client, Offset: offset, Partitions: map[string][]int32{"in": {partition}},
+	})
+}
+
+// deployment is a long run. Instance a commits past offsets 101 and 102 while it stops, and b goes on.
+func deployment() *Evidence {
+	e := &Evidence{
+		Contract: verdict.Contract{In: "in", Out: "out", DeadLetters: []string{"dead"}},
+		InputAt:  func(p verdict.Place) *verdict.Input { return input(p.Offset) },
+		Owners:   map[int32]string{0: "b"}, Start: at(0), Numbers: display.NoNumbers,
+		Notes:   []Note{{at(1), "2 instances had started"}, {at(1100), `instance "a" was told to stop`}, {at(5000), `instance "b" was told to stop`}},
+		Fetches: []Fetch{{at(1090), "a", 0, 101, 102}, {at(1500), "b", 0, 103, 110}, {at(1600), "a", 0, 110, 110}},
+		Writers: map[verdict.Place]string{{}: "a", {Offset: 7}: "b", {Partition: 1}: "b"},
+	}
+	for _, name := range []string{"a", "b"} {
+		e.add(5, model.EventJoined, name, "")
+		e.add(5, model.EventSynced, name, "")
+	}
+	for i := range 101 {
+		e.commit(10+10*i, "a", 0, int64(i+1))
+		e.commit(15+10*i, "b", 1, int64(i+1))
+	}
+	e.commit(1120, "a", 0, 103)
+	e.add(1130, model.EventLeft, "a", "it is shutting down")
+	for i := range 20 {
+		e.add(1200+200*i, model.EventRebalance, "", fmt.Sprint("reason ", i))
+		e.commit(1300+200*i, "b", 1, int64(200+i))
+	}
+	return e
+}
+
+func lost() verdict.Finding {
+	return verdict.Finding{
+		Kind: verdict.Lost, Rule: verdict.NoEffect, Input: input(101),
+		Unfinished: verdict.Unfinished{Numbers: []int{202, 204}, Sent: 440, IsCommitted: true},
+	}
+}
+
+func (e *Evidence) problem(f verdict.Finding) *Problem {
+	p := e.Describe(f)
+	e.Explain(p, f.Input)
+	return p
+}
+
+func TestOneBugInEverySubtest(t *testing.T) {
+	var r Report
+	text := ""
+	for _, name := range []string{"RollingRestart", "ScaleOut", "Zombie", "BrokerRestart", "Faults"} {
+		p := deployment().problem(lost())
+		if name == "Faults" {
+			p.Event, p.Cause, p.Replay = "a crashed", "a committed too early", []string{"replay: go test"}
+		}
+		text += r.Add(name, p)
+	}
+	requireText(t, "one_bug", text+r.Summary())
+}
+
+func TestLossIsCompleteAfterOtherProblems(t *testing.T) {
+	var r Report
+	e := deployment()
+	notLeft := &Problem{Kind: verdict.NotLeft}
+	notLeft.SetMessage("wanted a to have left\n    process \"a\" was ended by SIGTERM\n")
+	e.Explain(notLeft, nil)
+	text := r.Add("RollingRestart", notLeft)
+	require.Empty(t, r.Summary())
+
+	exited := e.problem(verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(111), Unfinished: verdict.Unfinished{Numbers: []int{222}, Sent: 440}})
+	exited.LeadWithExit("b")
+	text += r.Add("BrokerRestart", exited) + r.Add("Faults", e.problem(lost()))
+	requireText(t, "three_bugs", text+r.Summary())
+}
+
+func TestRepeatedJoins(t *testing.T) {
+	e := deployment()
+	e.Events, e.Notes = nil, e.Notes[:1]
+	e.Fetches = []Fetch{{at(2), "a", 1, 0, 50}}
+	for i := range 6 { // a rejoins as often as b, but only b fetches again each time
+		e.add(100*i+10, model.EventRejoined, "a", "")
+		e.add(100*i+10, model.EventJoined, "b", "")
+		e.Fetches = append(e.Fetches, Fetch{at(100*i + 20), "b", 0, 3, 3 + int64(i/4)})
+		e.add(100*i+30, model.EventLeft, "b", "")
+	}
+	f := verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(3), Unfinished: verdict.Unfinished{Numbers: []int{6}, Sent: 10}}
+	requireText(t, "rejoins", new(Report).Add("Backlog", e.problem(f)))
+}
+
+func TestEachRule(t *testing.T) {
+	output := func(partition int32, offset int64) *match.Record {
+		return &match.Record{Key: []byte("key"), Value: []byte("receipt"), Partition: partition, Offset: offset}
+	}
+	wanted, filtered := &match.Pattern{Key: []byte("key"), Value: []byte("bill")}, input(110)
+	filtered.Effects = 0
+	unfinished := verdict.Unfinished{Numbers: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, Sent: 20}
+	parked := verdict.Unfinished{Numbers: []int{202}, Sent: 440, IsCommitted: true, IsParked: true, UnmatchedLetters: 2}
+	removed := verdict.Unfinished{Numbers: []int{2}, Sent: 440, IsCommitted: true, WasRemoved: true}
+	e := deployment()
+	e.OtherTopics = []string{"retries"}
+	text := ""
+	for _, f := range []verdict.Finding{
+		{Rule: verdict.NoOutput, Input: input(105), Wanted: wanted, Unfinished: unfinished},
+		{Rule: verdict.NoOutput, Input: input(101), Wanted: wanted, Unfinished: parked},
+		{Rule: verdict.NoEffect, Input: input(1), Unfinished: removed},
+		{Rule: verdict.NoLetter, Input: input(50), Unfinished: lost().Unfinished},
+		{Rule: verdict.NoCommit, Input: filtered, Unfinished: unfinished},
+		{Rule: verdict.UnknownOutput, Record: output(0, 3), Input: input(1), Wanted: wanted, Differences: []string{"value: differs"}},
+		{Rule: verdict.UnwantedEffect, Input: filtered},
+		{Rule: verdict.HandledAborted, Input: input(1)},
+		{Rule: verdict.DuplicateOutput, Input: input(110), Earlier: output(0, 3), Record: output(0, 8)},
+		{Rule: verdict.DuplicateEffect, Input: input(105), Effects: 2},
+		{Rule: verdict.DuplicateLetter, Input: input(105)},
+		{Rule: verdict.OutOfOrder, Input: input(1), Other: input(2), Earlier: output(0, 3), Record: output(0, 8)},
+		{Rule: verdict.SplitKey, Input: input(2), Other: input(1), Earlier: output(0, 3), Record: output(1, 0)},
+		{Rule: verdict.CommitBeyondEnd, Commit: verdict.Place{Offset: 103}, Bound: 102},
+		{Rule: verdict.CommitMovedBack, Commit: verdict.Place{Offset: 3}, Bound: 9},
+		{Rule: verdict.SameMatchers, Input: input(2), Other: input(1), Wanted: wanted},
+		{Rule: verdict.SameMatchers, Input: input(2), Other: input(1), Record: output(0, 3)},
+		{Rule: verdict.InvalidMatcher, Input: input(0), Err: os.ErrInvalid},
+	} {
+		text += e.Describe(f).text(true)
+	}
+	requireText(t, "rules", text)
+}
+
+func TestLongMessageKeepsItsStartAndEnd(t *testing.T) {
+	var p Problem
+	p.SetMessage("exit status 1\nfirst\n" + strings.Repeat("noise\n", 500) + "last")
+	require.Equal(t, "exit status 1", p.Headline)
+	require.Equal(t, []string{"first", "noise", "noise", "noise", "noise", "… 493 lines", "noise", "noise", "noise", "last"}, p.Facts)
+}

@@ -1,0 +1,91 @@
+package traffic
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// An Observer reads the topics, the group and the store of a service. Its methods run on the goroutine
+// of its test, and stop that test if they cannot read.
+type Observer struct {
+	*Requests
+	t        testing.TB
+	k        *fakekafka.Cluster
+	group    string
+	contract verdict.Contract
+	source   Source
+	cursors  map[string]match.Cursor // by topic
+}
+
+// NewObserver returns the observer of a cluster on which no instance has started.
+func NewObserver(t testing.TB, k *fakekafka.Cluster, group string, c verdict.Contract, source Source) *Observer {
+	o := &Observer{Requests: watch(k, c), t: t, k: k, group: group, contract: c, source: source, cursors: map[string]match.Cursor{}}
+	for _, topic := range append([]string{c.In, c.Out}, c.DeadLetters...) {
+		o.cursors[topic] = match.Cursor{}
+		if len(o.readNew(topic)) > 0 {
+			t.Fatalf("topic %s must be empty at the start", topic)
+		}
+	}
+	return o
+}
+
+// View returns a topic as a consumer with read_committed sees it.
+func View(k *fakekafka.Cluster, topic string) match.Topic {
+	return core.Of(k).View(k.Topic(topic).ReadCommitted())
+}
+
+func (o *Observer) readNew(topic string) []*match.Record {
+	records, err := View(o.k, topic).ReadNew(o.cursors[topic])
+	if err != nil {
+		o.t.Fatalf("cannot read topic %s: %v", topic, err)
+	}
+	return records
+}
+
+// Read returns what has happened since the last call, with the effects of some inputs. A query is
+// expensive, so it omits the rest of a partition after an input that blocks and still lacks an effect.
+// blocks has an element for each input, or is nil.
+func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Observation) {
+	seen.Outputs = o.readNew(o.contract.Out)
+	for _, topic := range o.contract.DeadLetters {
+		seen.Letters = append(seen.Letters, o.readNew(topic)...)
+	}
+	isBlocked := map[int32]bool{}
+	for i, in := range inputs {
+		if o.source.Stored == nil || isBlocked[in.Record.Partition] {
+			continue
+		}
+		effects, _ := o.source.Stored(in.Number)
+		seen.Stored = append(seen.Stored, verdict.Stored{Number: in.Number, Effects: effects})
+		isBlocked[in.Record.Partition] = blocks != nil && blocks[i] && effects < in.Effects
+	}
+	seen.Group = o.k.Group(o.group).State()
+	in := o.k.Topic(o.contract.In)
+	for p := range int32(in.Partitions()) {
+		seen.Ends = append(seen.Ends, in.EndOffset(p))
+	}
+	return seen
+}
+
+// Evidence returns what the cluster knows about the run so far.
+func (o *Observer) Evidence() report.Evidence {
+	c := core.Of(o.k)
+	journal := c.Embedded().Journal
+	e := report.Evidence{Contract: o.contract, Start: journal.StartedAt(), Events: journal.HistoryAround(o.group), Numbers: progress.Numbers(c.Backend)}
+	e.Fetches, e.Writers = o.Requests.snapshot()
+	for _, topic := range o.k.Topics() {
+		hasRecords := slices.ContainsFunc(topic.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 })
+		if hasRecords && o.cursors[topic.Name] == nil && !strings.HasPrefix(topic.Name, "_") {
+			e.OtherTopics = append(e.OtherTopics, topic.Name)
+		}
+	}
+	return e
+}

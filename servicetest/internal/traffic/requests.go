@@ -1,0 +1,122 @@
+package traffic
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// maxFetches bounds the fetches that are kept for a service that keeps fetching the same input.
+const maxFetches = 100_000
+
+// Requests records how the instances fetch the input and write their results.
+type Requests struct {
+	k        *fakekafka.Cluster
+	contract verdict.Contract
+
+	mu        sync.Mutex
+	settings  Settings
+	positions map[reader]int64 // a fetch session omits the partitions whose position is unchanged
+	fetches   []report.Fetch
+	writers   map[verdict.Place]string
+}
+
+type reader struct {
+	client    string
+	partition int32
+}
+
+// Settings has what the requests show of the clients' configuration.
+type Settings struct {
+	MinBytes int // of the latest fetch
+	MaxWait  time.Duration
+	WeakAcks *int16 // of a write to the output, if it is not acks=all
+}
+
+func watch(k *fakekafka.Cluster, c verdict.Contract) *Requests {
+	r := &Requests{k: k, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{}}
+	k.On(fakekafka.Fetch).Optional().Observe(r.fetched)
+	if c.Out != "" {
+		k.On(fakekafka.Produce).Topic(c.Out).Optional().Observe(r.produced)
+	}
+	return r
+}
+
+// Settings returns the settings that the requests so far have shown.
+func (r *Requests) Settings() Settings {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.settings
+}
+
+func (r *Requests) snapshot() ([]report.Fetch, map[verdict.Place]string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.fetches), maps.Clone(r.writers)
+}
+
+func (r *Requests) fetched(c *fakekafka.Call) {
+	req, now := c.Request.(*kmsg.FetchRequest), r.k.Now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, t := range req.Topics {
+		if t.Topic != r.contract.In {
+			continue
+		}
+		r.settings.MinBytes, r.settings.MaxWait = int(req.MinBytes), time.Duration(req.MaxWaitMillis)*time.Millisecond
+		for _, p := range t.Partitions {
+			r.positions[reader{c.Client, p.Partition}] = p.FetchOffset
+		}
+	}
+	resp, ok := c.Response.(*kmsg.FetchResponse)
+	if !ok {
+		return
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if last, ok := lastOffset(p.RecordBatches); ok && t.Topic == r.contract.In && len(r.fetches) < maxFetches {
+				first := r.positions[reader{c.Client, p.Partition}]
+				r.fetches = append(r.fetches, report.Fetch{At: now, By: c.Client, Partition: p.Partition, First: first, Last: last})
+			}
+		}
+	}
+}
+
+// lastOffset returns the last offset in the complete batches of a response, if there are any.
+func lastOffset(batches []byte) (last int64, ok bool) {
+	const beforeLength = 12 // the bytes of a batch that its length omits
+	for {
+		var b kmsg.RecordBatch
+		if b.ReadFrom(batches) != nil || b.Length < 0 || int(b.Length) > len(batches)-beforeLength {
+			return last, ok
+		}
+		last, ok = b.FirstOffset+int64(b.LastOffsetDelta), true
+		batches = batches[beforeLength+b.Length:]
+	}
+}
+
+func (r *Requests) produced(c *fakekafka.Call) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if acks := c.Request.(*kmsg.ProduceRequest).Acks; acks >= 0 {
+		r.settings.WeakAcks = &acks
+	}
+	resp, ok := c.Response.(*kmsg.ProduceResponse)
+	if !ok {
+		return
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if t.Topic == r.contract.Out && p.ErrorCode == 0 {
+				r.writers[verdict.Place{Partition: p.Partition, Offset: p.BaseOffset}] = c.Client
+			}
+		}
+	}
+}

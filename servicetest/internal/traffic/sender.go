@@ -1,0 +1,182 @@
+// Package traffic connects a checker to a cluster. A [Sender] chooses and produces the input, and an
+// [Observer] reads what the service does. Neither judges it.
+package traffic
+
+import (
+	"testing"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// Source has the functions of a valid servicetest.Service, for one cluster.
+type Source struct {
+	Input  func(i int) fakekafka.Record
+	Output func(i int) []fakekafka.Record
+	Stored func(i int) (got, want int)
+}
+
+// A Sender sends the inputs of a service in the order of their numbers. Its methods run on the goroutine
+// of its test, and stop that test if they cannot send.
+type Sender struct {
+	t       testing.TB
+	cluster *core.Cluster
+	name    string
+	topic   *fakekafka.TopicHandle
+	source  Source
+	sending func(verdict.Input)
+
+	next       int   // the number of the next input
+	omitted    []int // the numbers below next that were not sent
+	partitions int
+	keys       map[string]int32 // the partition of each key
+}
+
+// NewSender returns a sender that passes each input to sending, just before it produces it.
+func NewSender(t testing.TB, k *fakekafka.Cluster, topic string, source Source, sending func(verdict.Input)) *Sender {
+	return &Sender{
+		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source, sending: sending,
+		partitions: k.Topic(topic).Partitions(), keys: map[string]int32{},
+	}
+}
+
+// record returns an input with its partition. Keys take the partitions in turn, because a hash of a
+// few keys would leave some partitions empty.
+func (s *Sender) record(i int) fakekafka.Record {
+	r := s.source.Input(i)
+	switch _, isKnown := s.keys[string(r.Key)]; {
+	case s.cluster.Pattern(r).HasPartition:
+		return r
+	case r.Key == nil:
+		return r.On(int32(i % s.partitions))
+	case !isKnown:
+		s.keys[string(r.Key)] = int32(len(s.keys) % s.partitions)
+	}
+	return r.On(s.keys[string(r.Key)])
+}
+
+// Round returns how many of the next inputs it takes to reach each partition that gets input soon,
+// and the number of those partitions.
+func (s *Sender) Round() (inputs, partitions int) {
+	const perPartition = 16
+	reached := map[int32]bool{}
+	for n := 0; n < perPartition*s.partitions && len(reached) < s.partitions; n++ {
+		if p := s.record(s.next + n).Partition; !reached[p] {
+			reached[p], inputs = true, n+1
+		}
+	}
+	return inputs, len(reached)
+}
+
+// SendToAll sends at least n inputs, and at least a Round.
+func (s *Sender) SendToAll(n int) {
+	round, _ := s.Round()
+	s.Send(max(n, round))
+}
+
+// Send sends the next n inputs.
+func (s *Sender) Send(n int) {
+	var inputs []verdict.Input
+	for range n {
+		inputs = append(inputs, s.take())
+	}
+	s.produce(inputs...)
+}
+
+// SendAllBelow sends the inputs below a number that were not sent yet, including the omitted ones.
+func (s *Sender) SendAllBelow(end int) {
+	var inputs []verdict.Input
+	for len(s.omitted) > 0 && s.omitted[0] < end {
+		inputs = append(inputs, s.prepare(s.omitted[0]))
+		s.omitted = s.omitted[1:]
+	}
+	s.produce(inputs...)
+	s.Send(end - s.next)
+}
+
+// SendOptional sends an input that the service may skip, and returns its number.
+func (s *Sender) SendOptional() int {
+	in := s.take()
+	in.Optional = true
+	s.produce(in)
+	return in.Number
+}
+
+// SendAborted sends n inputs in aborted transactions.
+func (s *Sender) SendAborted(n int) {
+	for range n {
+		in := s.take()
+		in.Aborted = true
+		in.Record.Offset = s.topic.EndOffset(in.Record.Partition)
+		s.sending(in)
+		if err := s.cluster.ProduceAborted(s.name, in.Record); err != nil {
+			s.t.Fatalf("input %d: %v", in.Number, err)
+		}
+	}
+}
+
+// SkipTo omits the inputs before the next one with a result, or without one. It omits nothing and
+// returns false if there is none within the limit.
+func (s *Sender) SkipTo(hasResult bool, limit int) bool {
+	for i := s.next; i < s.next+limit; i++ {
+		if in, _ := s.describe(i); in.HasResult() == hasResult {
+			for ; s.next < i; s.next++ {
+				s.omitted = append(s.omitted, s.next)
+			}
+			return true
+		}
+	}
+	return false
+}
+
+// Expected returns an input with only its number and its outputs.
+func (s *Sender) Expected(i int) verdict.Input {
+	in := verdict.Input{Number: i}
+	if s.source.Output != nil {
+		for _, r := range s.source.Output(i) {
+			in.Outputs = append(in.Outputs, s.cluster.Pattern(r))
+		}
+	}
+	return in
+}
+
+// describe adds the effects to the result of Expected. stored is how many of them exist.
+func (s *Sender) describe(i int) (in verdict.Input, stored int) {
+	in = s.Expected(i)
+	if s.source.Stored != nil {
+		stored, in.Effects = s.source.Stored(i)
+	}
+	return in, stored
+}
+
+// prepare returns an input that lacks only its offset.
+func (s *Sender) prepare(i int) verdict.Input {
+	in, stored := s.describe(i)
+	if stored != 0 || in.Effects < 0 {
+		s.t.Fatalf("Service.Stored returns (%d, %d) for input %d before it is sent; "+
+			"Service.Setup or Service.Reset must provide an empty store, and each input needs an effect of its own", stored, in.Effects, i)
+	}
+	in.Record = s.record(i)
+	return in
+}
+
+func (s *Sender) take() verdict.Input {
+	s.next++
+	return s.prepare(s.next - 1)
+}
+
+func (s *Sender) produce(inputs ...verdict.Input) {
+	var records []fakekafka.Record
+	ahead := map[int32]int64{}
+	for _, in := range inputs {
+		p := in.Record.Partition
+		in.Record.Offset = s.topic.EndOffset(p) + ahead[p]
+		ahead[p]++
+		s.sending(in)
+		records = append(records, in.Record)
+	}
+	if len(records) > 0 && s.topic.Produce(records...) != nil {
+		s.t.FailNow()
+	}
+}

@@ -1,0 +1,147 @@
+package verdict
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// This file finds the results and commits that are missing.
+
+// Mark returns the mark of the inputs that were sent so far.
+func (c *Checker) Mark() Mark { return Mark(len(c.inputs)) }
+
+// missing counts the results that an input lacks.
+func (c *Checker) missing(in *input) int { return c.missingGiven(in, c.isParked(in)) }
+
+func (c *Checker) missingGiven(in *input, isParked bool) int {
+	if isParked && (in.index < c.mayPark || !in.HasResult()) {
+		return 0
+	}
+	if c.contract.Invalid[in.Number] {
+		return 1
+	}
+	n := max(in.Effects-in.stored, 0)
+	for _, o := range in.outputs {
+		if c.isMissing(o) {
+			n++
+		}
+	}
+	return n
+}
+
+func (c *Checker) isMissing(o *output) bool {
+	return o.copies == 0 && (o.letters == 0 || o.of.index >= c.mayPark)
+}
+
+func (c *Checker) isCommitted(in *input) bool {
+	return c.committed[in.Record.Partition] > in.Record.Offset
+}
+
+func (c *Checker) lacksCommit(in *input) bool { return !c.ignoresCommits && !c.isCommitted(in) }
+
+func (c *Checker) isFinished(in *input) bool { return c.missing(in) == 0 && !c.lacksCommit(in) }
+
+func (c *Checker) openBefore(m Mark) []*input {
+	n, _ := slices.BinarySearchFunc(c.open, m, func(in *input, m Mark) int { return int(in.index - m) })
+	return c.open[:n]
+}
+
+// Left counts the results and the commits that the inputs before a mark lack. Later inputs do not
+// count, so a working partition cannot hide one that is stuck.
+func (c *Checker) Left(m Mark) (results, commits int) {
+	for _, in := range c.openBefore(m) {
+		results += c.missing(in)
+		if c.lacksCommit(in) {
+			commits++
+		}
+	}
+	return results, commits
+}
+
+// IsHandled reports whether the input with a number has its results.
+func (c *Checker) IsHandled(number int) bool { return c.missing(c.byNumber[number]) == 0 }
+
+// Due reports whether progress is due: the service is not starting or recovering, or it has already
+// committed the oldest unfinished input.
+func (c *Checker) Due() bool {
+	isRebalancing := len(c.group.Members) > 0 && !groupstate.Settled(c.group)
+	isSteady := c.isWorking && !c.isDisturbed && !isRebalancing
+	return isSteady || (len(c.open) > 0 && c.isCommitted(c.open[0]))
+}
+
+// Unstored returns the unfinished inputs that lack an effect. The later inputs of a partition probably
+// wait for one whose element of blocks is true.
+func (c *Checker) Unstored() (inputs []*Input, blocks []bool) {
+	for _, in := range c.open {
+		if in.stored < in.Effects {
+			inputs = append(inputs, &in.Input)
+			blocks = append(blocks, c.missing(in) > 0)
+		}
+	}
+	return inputs, blocks
+}
+
+// Inputs returns all inputs.
+func (c *Checker) Inputs() (inputs []*Input) {
+	for _, in := range c.inputs {
+		inputs = append(inputs, &in.Input)
+	}
+	return inputs
+}
+
+// Unfinished returns the finding for a wait that has given up on the inputs before a mark, of which one
+// must be unfinished. It is about the first lost input, or else about one that is not committed.
+func (c *Checker) Unfinished(m Mark) Finding {
+	open := c.openBefore(m)
+	in, kind := c.blame(open)
+	f := Finding{Kind: kind, Rule: NoCommit, Input: &in.Input, Unfinished: Unfinished{
+		Sent: len(c.inputs), IsCommitted: c.isCommitted(in), IsParked: c.isParked(in),
+		WasRemoved: in.wasRemoved, UnmatchedLetters: c.unmatchedLetters,
+	}}
+	for _, in := range open {
+		f.Unfinished.Numbers = append(f.Unfinished.Numbers, in.Number)
+	}
+	switch i := slices.IndexFunc(in.outputs, c.isMissing); {
+	case c.missing(in) == 0:
+	case in.stored < in.Effects:
+		f.Rule, f.Effects = NoEffect, in.stored
+	case i >= 0:
+		f.Rule, f.Wanted = NoOutput, in.outputs[i].pattern
+	default:
+		f.Rule = NoLetter
+	}
+	return f
+}
+
+func (c *Checker) blame(open []*input) (*input, Kind) {
+	if i := slices.IndexFunc(open, c.isCommitted); i >= 0 {
+		return open[i], Lost
+	}
+	i := slices.IndexFunc(open, func(in *input) bool { return c.missing(in) > 0 })
+	if i < 0 {
+		return open[0], Uncommitted
+	}
+	// An earlier input without a result may be the one that blocks the partition.
+	blocker := slices.IndexFunc(open[:i+1], func(in *input) bool {
+		return in.Record.Partition == open[i].Record.Partition && (!in.HasResult() || c.missing(in) > 0)
+	})
+	return open[blocker], Stuck
+}
+
+// Owners returns the client IDs of the members that own the partitions with input.
+func (c *Checker) Owners() map[int32]string {
+	hasInput := map[int32]bool{}
+	for _, in := range c.inputs {
+		hasInput[in.Record.Partition] = true
+	}
+	owners := map[int32]string{}
+	for _, m := range slices.Backward(c.group.Members) {
+		for _, p := range m.Owned[c.contract.In] {
+			if hasInput[p] {
+				owners[p] = m.ClientID
+			}
+		}
+	}
+	return owners
+}
