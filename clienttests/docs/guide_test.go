@@ -20,6 +20,7 @@ const (
 	guidePage   = "test-your-service.md"
 	recipesPage = "recipes.md"
 	quickstart  = "../../examples/quickstart"
+	shapes      = "../../examples/shapes"
 
 	franzGo   = "franz-go"
 	ibmSarama = "sarama"
@@ -108,7 +109,7 @@ var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 // A guide holds the Go blocks of the guide and the recipes, and the services that the reader can copy.
 type guide struct {
 	services map[string]string // by client
-	excerpts []block           // of the franz-go service
+	excerpts []block           // of the franz-go service, or of the tests in shapes
 	helpers  block             // the beginning of service_test.go
 	tests    []block           // each is a file, or is appended to helpers
 }
@@ -149,8 +150,9 @@ func readGuide(t *testing.T) guide {
 func TestGuideEqualsQuickstart(t *testing.T) {
 	g := readGuide(t)
 	unindent := strings.NewReplacer("\t", "").Replace
+	sources := g.services[franzGo] + readText(t, shapes, "database_test.go") + readText(t, shapes, "services_test.go")
 	for _, b := range g.excerpts {
-		assert.Contains(t, unindent(g.services[franzGo]), unindent(b.code), "%s is not a part of service.go", b)
+		assert.Contains(t, unindent(sources), unindent(b.code), "%s is not a part of service.go or of the tests in %s", b, shapes)
 	}
 	files := []string{g.helpers.code}
 	for _, b := range g.tests {

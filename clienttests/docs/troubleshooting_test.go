@@ -16,7 +16,7 @@ import (
 var (
 	messageTables = regexp.MustCompile(`(?m)^\| Message \|.*\n.*\n((?:\|.*\n)+)`)
 	codeSpans     = regexp.MustCompile("`([^`]+)`")
-	productSource = regexp.MustCompile(`^\.\./\.\./(cmd|explore|fakekafka|internal|web)/`)
+	productSource = regexp.MustCompile(`^\.\./\.\./(cmd|explore|fakekafka|internal|servicetest|web)/`)
 )
 
 // Users search the troubleshooting page for the words of a message, so it must quote the code.

@@ -5,10 +5,7 @@ package inbox
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"testing"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -17,30 +14,30 @@ import (
 
 func TestService(t *testing.T) {
 	t.Parallel()
-	var database url.URL
-	var conn *pgx.Conn
 	run := withConnector(sqlService.oneTransaction, sqlService.produceThenDelete)
 	// Each deposit has its own account, whose balance shows how often it was credited.
 	account := func(i int) string { return fmt.Sprint("account-", i) }
 	servicetest.Run(t, servicetest.Service{
 		Options: []fakekafka.Option{fakekafka.Topic("deposits", 2), fakekafka.Topic("receipts", 1)},
-		Start: func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error { return run(ctx, p, database) })
-		},
-		Group: "ledger", In: "deposits", Out: "receipts",
+		Group:   "ledger", In: "deposits", Out: "receipts",
 		Input: func(i int) fakekafka.Record {
 			return fakekafka.V(fmt.Sprintf(`{"id": "d-%d", "account": %q, "amount": 1}`, i, account(i)))
 		},
 		Output: func(i int) []fakekafka.Record {
 			return []fakekafka.Record{fakekafka.KV(account(i), fmt.Sprint("d-", i))}
 		},
-		Reset: func(t testing.TB, _ *fakekafka.Cluster) { database, conn = pgtest.NewSchema(t, schema) },
-		Stored: func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
-			got = pgtest.Number(t, conn, "SELECT coalesce(sum(balance), 0) FROM accounts WHERE name = $1", account(i))
-			if got > 1 { // ExactlyOnce would also forbid a second receipt, which an outbox may send
-				t.Errorf("deposit %d was credited %d times", i, got)
+		Setup: func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
+			database, conn := pgtest.NewSchema(t, schema)
+			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+				return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error { return run(ctx, p, database) })
 			}
-			return got, 1
+			s.Stored = func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
+				got = pgtest.Number(t, conn, "SELECT coalesce(sum(balance), 0) FROM accounts WHERE name = $1", account(i))
+				if got > 1 { // ExactlyOnce would also forbid a second receipt, which an outbox may send
+					t.Errorf("deposit %d was credited %d times", i, got)
+				}
+				return got, 1
+			}
 		},
 	})
 }

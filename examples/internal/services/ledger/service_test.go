@@ -5,12 +5,10 @@ package main
 import (
 	_ "embed"
 	"fmt"
-	"net/url"
 	"os"
 	"os/exec"
 	"testing"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/assert"
 
 	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
@@ -32,24 +30,11 @@ func TestMain(m *testing.M) {
 }
 
 func TestCorrectWorkers(t *testing.T) {
-	var database url.URL
-	var conn *pgx.Conn
 	cents := func(i int) int { return i%10 - 2 } // 0 is invalid
 	isMalformed := func(i int) bool { return i%10 == 5 }
 	servicetest.Run(t, servicetest.Service{
 		Options: []fakekafka.Option{fakekafka.Topic("postings", 4)},
-		Start: func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-			return k.Exec(name, func(p *fakekafka.Process) *exec.Cmd {
-				proxied := database
-				host, err := external.Proxy(p, "db", database.Host)
-				assert.NoError(t, err)
-				proxied.Host = host
-				cmd := exec.Command(os.Args[0])
-				cmd.Env = append(os.Environ(), "LEDGER_CHILD=1", "DATABASE_URL="+proxied.String())
-				return cmd
-			})
-		},
-		Group: "ledger", In: "postings",
+		Group:   "ledger", In: "postings",
 		Input: func(i int) fakekafka.Record {
 			account := fmt.Sprint("account-", i%7)
 			if isMalformed(i) {
@@ -57,12 +42,25 @@ func TestCorrectWorkers(t *testing.T) {
 			}
 			return fakekafka.KV(account, fmt.Sprintf(`{"id":"p-%d","account":%q,"cents":%d}`, i, account, cents(i)))
 		},
-		Reset: func(t testing.TB, _ *fakekafka.Cluster) { database, conn = pgtest.NewSchema(t, schema) },
-		Stored: func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
-			if cents(i) != 0 && !isMalformed(i) {
-				want = 1
+		Setup: func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
+			database, conn := pgtest.NewSchema(t, schema)
+			s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+				return k.Exec(name, func(p *fakekafka.Process) *exec.Cmd {
+					proxied := database
+					host, err := external.Proxy(p, "db", database.Host)
+					assert.NoError(t, err)
+					proxied.Host = host
+					cmd := exec.Command(os.Args[0])
+					cmd.Env = append(os.Environ(), "LEDGER_CHILD=1", "DATABASE_URL="+proxied.String())
+					return cmd
+				})
 			}
-			return pgtest.Number(t, conn, "SELECT count(*) FROM entries WHERE posting_id = $1", fmt.Sprint("p-", i)), want
+			s.Stored = func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
+				if cents(i) != 0 && !isMalformed(i) {
+					want = 1
+				}
+				return pgtest.Number(t, conn, "SELECT count(*) FROM entries WHERE posting_id = $1", fmt.Sprint("p-", i)), want
+			}
 		},
 		ExactlyOnce: true,
 	})

@@ -1,0 +1,87 @@
+package shapes
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"github.com/twmb/avro"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// DepositsTable creates the table of StoreDeposits.
+const DepositsTable = `CREATE TABLE deposits (id text PRIMARY KEY, cents bigint NOT NULL)`
+
+// StoreDeposits stores one row for each valid record of the topic deposits.
+func StoreDeposits(ctx context.Context, brokers string, db *sql.DB) error {
+	const maxID = 100 // bytes; PostgreSQL rejects a long key
+	return consume(ctx, brokers, "ledger", []string{"deposits"}, func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error) {
+		var deposit struct {
+			ID    string `json:"id"`
+			Cents int64  `json:"cents"`
+		}
+		if json.Unmarshal(r.Value, &deposit) != nil || deposit.ID == "" || len(deposit.ID) > maxID {
+			return nil, nil
+		}
+		_, err := db.ExecContext(ctx, `INSERT INTO deposits VALUES ($1, $2) ON CONFLICT DO NOTHING`, deposit.ID, deposit.Cents)
+		return nil, err
+	})
+}
+
+// Notify posts the value of each record of the topic alerts to a URL.
+func Notify(ctx context.Context, brokers, url string, client *http.Client) error {
+	return consume(ctx, brokers, "notifier", []string{"alerts"}, func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error) {
+		req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(r.Value))
+		if err != nil {
+			return nil, err
+		}
+		resp, err := client.Do(req)
+		if err != nil {
+			return nil, err
+		}
+		defer resp.Body.Close()
+		if resp.StatusCode != http.StatusOK {
+			return nil, errors.New(resp.Status)
+		}
+		return nil, nil
+	})
+}
+
+// SignupSchema is the Avro schema of the topic signups.
+const SignupSchema = `{"type": "record", "name": "Signup", "fields": [{"name": "user", "type": "string"}]}`
+
+// Welcome writes a greeting to the topic greetings for each valid record of the topic signups.
+func Welcome(ctx context.Context, brokers string) error {
+	const header = 5 // a zero byte and the ID of the schema
+	schema, err := avro.Parse(SignupSchema)
+	if err != nil {
+		return err
+	}
+	return consume(ctx, brokers, "welcome", []string{"signups"}, func(_ context.Context, r *kgo.Record) ([]*kgo.Record, error) {
+		var signup struct {
+			User string `avro:"user"`
+		}
+		if len(r.Value) < header || r.Value[0] != 0 {
+			return nil, nil
+		}
+		if _, err := schema.Decode(r.Value[header:], &signup); err != nil {
+			return nil, nil
+		}
+		return []*kgo.Record{{Topic: "greetings", Value: []byte("welcome, " + signup.User)}}, nil
+	})
+}
+
+// Route copies each record of the topics sales and refunds to the topic payments. It also copies each refund
+// to the topic audit.
+func Route(ctx context.Context, brokers string) error {
+	return consume(ctx, brokers, "router", []string{"sales", "refunds"}, func(_ context.Context, r *kgo.Record) ([]*kgo.Record, error) {
+		copies := []*kgo.Record{{Topic: "payments", Key: r.Key, Value: r.Value}}
+		if r.Topic == "refunds" {
+			copies = append(copies, &kgo.Record{Topic: "audit", Key: r.Key, Value: r.Value})
+		}
+		return copies, nil
+	})
+}
