@@ -119,9 +119,9 @@ func (t clusterTest) Explain(w diagnose.Wait, topic string) (ends, state []strin
 	return ends, slices.Concat(causes, instances.Lines())
 }
 
-func (t clusterTest) ProduceAborted(topic string, record any) error {
+func (t clusterTest) ProduceInTransaction(topic string, record any, commit bool) error {
 	r := record.(Record)
-	return t.k.embedded().Meta.ProduceAborted(topic, r.Partition, r.logRecord())
+	return t.k.embedded().Meta.ProduceInTransaction(topic, r.Partition, r.logRecord(), commit)
 }
 
 func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }

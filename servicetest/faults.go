@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
@@ -41,11 +40,12 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 	}
 	f := &faultSearch{suite: s, play: sub.play, known: s.known}
 	c := search.Config{
-		Name: t.Name(), TB: t, Options: s.options(searched), Test: f.run, Replay: replay, Ordered: s.service.Ordered,
-		Faults: faultKinds, Filter: isWantedFault, CoreOnly: true, NoBubbles: true,
+		Name: t.Name(), TB: t, Options: s.options(sub), TestOf: f.testOf, Replay: replay, Ordered: s.service.Ordered,
+		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true, NoBubbles: true,
 		Parallel: s.profile.instances, Admit: s.admit, ProcessWide: s.allowProcessWide,
 		MaxFailures: 1, Counts: func(f searchreport.Finding) bool { return problemOfFinding(f).Kind.IsConclusive() },
-		RunTimeout: time.Hour, // each wait has its own limit
+		OutageLimit: max(briefOutage, 3*s.profile.commitLag),
+		RunTimeout:  time.Hour, // each wait has its own limit
 	}
 	if s.clusters != nil {
 		c.Parallel = min(c.Parallel, cap(s.clusters))
@@ -56,16 +56,30 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 	return f.outcome(ctx, t, r, err)
 }
 
-var faultKinds = []schedule.Kind{
-	schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
-	schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,
-}
+// briefOutage exceeds the default retries of sarama, kafka-go and KafkaJS.
+const briefOutage = 12 * time.Second
 
-func isWantedFault(f schedule.Fault) bool {
+var (
+	defaultKinds = []schedule.Kind{
+		schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
+		schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,
+	}
+	// A service may park a record after one of these faults, in a place that the test cannot see.
+	strictKinds = []schedule.Kind{
+		schedule.HTTPError, schedule.PermanentError, schedule.Outage, schedule.LoseResponse, schedule.RetriableError, schedule.Restart,
+	}
+)
+
+func isStrictFault(f schedule.Fault) bool { return slices.Contains(strictKinds, f.Kind) }
+
+func (s *suite) wantsFault(f schedule.Fault) bool {
+	if isStrictFault(f) && !s.service.Strict {
+		return false
+	}
 	switch f.Kind {
 	case schedule.CrashBefore: // it comes after a write to a database that the search cannot see
 		return !schedule.IsEffect(f.Step.API)
-	case schedule.DropConnection: // it is the rejected write of a database
+	case schedule.DropConnection, schedule.Restart: // other subtests do this to a Produce
 		return f.Step.API == fakekafka.External
 	}
 	return true
@@ -77,14 +91,19 @@ type quiet struct{}
 func (quiet) Progress(string) {}
 func (quiet) Notice(string)   {}
 
+func (f *faultSearch) testOf(faults schedule.Schedule) func(testing.TB, *fakekafka.Cluster) {
+	return func(t testing.TB, k *fakekafka.Cluster) { f.run(t, k, faults) }
+}
+
 // run is one run of the search.
-func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster) {
+func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster, faults schedule.Schedule) {
 	f.mu.Lock()
 	known, isFirst := f.known, !f.hasRun
 	f.hasRun = true
 	f.mu.Unlock()
 
 	b := f.suite.newTestbed(t.Context(), known)
+	b.faults = faults
 	b.run(t, k, f.play)
 	news := slices.DeleteFunc(slices.Clone(b.noted), func(p *report.Problem) bool { return known.problems[p.Kind] })
 	f.mu.Lock()
@@ -92,7 +111,7 @@ func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster) {
 	f.total.add(b.summary())
 	if isFirst {
 		f.known, f.problems = known.with(b), b.noted
-	} else if len(news) > 0 && core.Of(k).Options.Search.HasFaults() {
+	} else if len(news) > 0 && len(faults) > 0 {
 		b.fail(news[0])
 	}
 }
@@ -188,13 +207,21 @@ func inWaves(b *testbed) {
 	if b.known.problems[verdict.Uncommitted] {
 		b.checker.IgnoreCommits()
 	}
+	isStrict := slices.ContainsFunc(b.faults, isStrictFault)
+	b.onlyLosses, b.restartsExited = isStrict, isStrict
 	b.commitFirstOffsets()
 	b.input.SendToAll(wave)
 	b.event("one instance had started, and no fault had happened")
 	b.start("a")
-	b.await(func() bool { return b.k.Requests(fakekafka.Fetch).Count() > 0 })
+	b.awaitFetch()
 	for range laterWaves {
 		b.linger(time.Second+2*b.profile.latency, b.handledSoFar())
 		b.input.SendToAll(wave)
+	}
+	if isStrict { // input must also follow an outage, and a fault at a commit that a timer sends
+		b.awaitResults()
+		b.linger(time.Second+2*b.profile.commitLag, b.doneSoFar())
+		b.input.SendToAll(1)
+		b.checker.IgnoreCommits()
 	}
 }

@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,11 +56,17 @@ func (s *suite) expectedTime() time.Duration {
 		atOnce = min(atOnce, cap(s.clusters))
 	}
 	var sum, longest time.Duration
-	for _, sub := range subtests {
+	for _, sub := range s.service.subtests() {
+		if slices.Contains(s.service.Skip, sub.name) {
+			continue
+		}
 		d := sub.cost.fixed + time.Duration(sub.cost.rounds)*round
 		if sub.event == searched {
-			const runs = 12
-			sum += (runs - 1) * (d + p.startup)
+			const moreRuns, strictRuns, outages = 11, 8, 3
+			sum += moreRuns * (d + p.startup)
+			if s.service.Strict {
+				sum += strictRuns*(d+p.startup) + outages*briefOutage
+			}
 		}
 		sum += d + p.startup
 		longest = max(longest, d+p.startup)

@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/run/cputime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
@@ -58,6 +59,7 @@ func (s *suite) probe() bool {
 	if probed != nil {
 		s.known = s.known.with(probed)
 		s.known.stopFails = probed.isStopping && slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == verdict.Other })
+		p.requests = probed.observer.Settings()
 		s.setPace(p, cpu-cpuBefore)
 	}
 	s.print(s.t, first, o.problems)
@@ -93,7 +95,7 @@ func (s *suite) setPace(p profile, cpu time.Duration) {
 
 func (p *profile) measureStart(b *testbed) {
 	outputs := verdict.New(b.contract)
-	for i := range sampleSize {
+	for i := range traffic.SampleSize {
 		b.check(outputs.Sent(b.input.Expected(i)))
 	}
 	b.commitFirstOffsets()
@@ -107,7 +109,6 @@ func (p *profile) measureStart(b *testbed) {
 	round, _ := b.input.Round()
 	p.batch = max(2*round, minBacklog)
 	p.joins = slices.ContainsFunc(b.g.History(), func(e fakekafka.Event) bool { return e.Kind == groups.EventJoined })
-	p.requests = b.observer.Settings()
 }
 
 func (p *profile) measureCommit(b *testbed) {

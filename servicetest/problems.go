@@ -15,19 +15,25 @@ import (
 
 // event says what the workload is about to do. A problem names the latest event before it.
 func (b *testbed) event(format string, args ...any) {
+	b.ignored = nil
 	b.notes = append(b.notes, report.Note{At: b.k.Now(), Text: fmt.Sprintf(format, args...)})
 }
 
 func (b *testbed) evidence() *report.Evidence {
 	e := b.observer.Evidence()
 	e.InputAt, e.Owners, e.Notes = b.checker.InputAt, b.checker.Owners(), b.notes
+	e.WhyOnce = b.whyOnce
 	return &e
 }
 
 // check reports the findings of the checker.
 func (b *testbed) check(findings []verdict.Finding) {
 	for _, f := range findings {
-		if !b.hasNoted(f.Kind) {
+		switch isMissing := f.Kind == verdict.Lost || f.Kind == verdict.Stuck; {
+		case b.onlyLosses && f.Rule == verdict.UnknownOutput && b.ignored == nil:
+			b.ignored = b.evidence().Describe(f)
+		case b.onlyLosses && !isMissing:
+		case !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
 		}
 	}
@@ -83,6 +89,9 @@ func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose
 		ends = nil
 	case isLooping && p.Cause == "":
 		p.Cause, ends = ends[0], ends[1:]
+	}
+	if b.ignored != nil { // it may be a wrong version of the missing one
+		p.Facts = append(p.Facts, b.ignored.Headline+": "+b.ignored.Facts[0])
 	}
 	if why != nil && why.exited == "" {
 		p.Facts = append(p.Facts, fmt.Sprintf("the test waited %s for it; WaitLimit in Service.Options extends that time", why.waited))

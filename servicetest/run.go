@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 )
@@ -14,10 +15,21 @@ import (
 //	RollingRestart  two instances stop with work in progress, and are replaced
 //	Zombie          an instance is paused until it expires, and resumes
 //	BrokerRestart   connections are refused for 10 seconds
+//	BrokenWrites    writes lose their connection, while commits work
 //	Faults          a search tries stalls, crashes, rejected writes and failed fetches
 //
-// In each, every input must get its result and be committed, and there must be no other output.
-// A duplicate fails the first two subtests, and an error of an instance fails the first four.
+// In each, every input must get its result. Except in BrokenWrites, it must also be committed, and there
+// must be no other output. A duplicate fails the first two subtests, and an error of an instance fails
+// the first four.
+//
+// With Strict, Faults also tries outages, lost responses and the HTTP status 503, and these subtests run:
+//
+//	OddInput        a tombstone, a cut value or a missing field must not stop the service
+//	AbortedInput    it must ignore aborted transactions, and cross gaps in the offsets
+//	NewGroup        it must handle the input that was waiting before its first start
+//	CleanStop       it must repeat nothing after a clean stop
+//	LongOutage      it must outlast an outage of 50 seconds, and stop within 30 seconds during it
+//	Acks            it must write with acks=all
 //
 // Run first sends a few records to measure the service's pace. If the first of them gets no correct
 // result, Run reports that and skips the subtests. If a result is missing or wrong without any
@@ -34,11 +46,17 @@ func Run(t *testing.T, service Service) {
 	}
 	defer s.cancel()
 
+	subtests := service.subtests()
 	if !s.probe() {
 		for _, sub := range subtests {
 			t.Run(sub.name, func(t *testing.T) { t.Skip("the first record has failed") })
 		}
 		return
+	}
+	if s.profile.instances > 2 { // the subtest that mostly waits must not wait for its turn too
+		if i := slices.IndexFunc(subtests, func(sub subtest) bool { return sub.cost.fixed > longOutageTime }); i >= 0 {
+			subtests = slices.Concat(subtests[i:i+1], subtests[:i], subtests[i+1:])
+		}
 	}
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, (s.profile.instances+1)/2) // a subtest has up to two instances

@@ -13,10 +13,12 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/promise"
+	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 )
 
 // Service describes a service that consumes one topic and commits its offsets to a group. It needs
@@ -74,15 +76,23 @@ type Service struct {
 
 	// ExactlyOnce forbids duplicates even after a disturbance.
 	ExactlyOnce bool
-}
 
-// sampleSize is how many inputs are examined in a search for one of a certain kind.
-const sampleSize = 1000
+	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also fails
+	// an Ordered that has compared nothing.
+	Strict bool
+
+	// Skip names subtests to leave out, so that the test's code shows each accepted risk.
+	Skip []string
+}
 
 // validate leaves the functions to forCluster if Setup may still set them.
 func (s *Service) validate() error {
 	deadLetters, err := promise.DeadLetterTopics(s.DeadLetter)
+	names := subtestNames()
+	unknown := slices.IndexFunc(s.Skip, func(name string) bool { return !slices.Contains(names, name) })
 	switch {
+	case unknown >= 0:
+		return fmt.Errorf("Service.Skip has the unknown subtest %.50q; the subtests are %s", s.Skip[unknown], strings.Join(names, ", "))
 	case s.Group == "":
 		return errors.New("Service.Group is empty")
 	case s.In == "":
@@ -110,7 +120,7 @@ func (s *Service) validateFunctions() error {
 	case s.Ordered && s.Out == "":
 		return errors.New("cannot check Service.Ordered without Service.Out")
 	case s.Ordered && !s.repeatsAKey():
-		return fmt.Errorf("cannot check Service.Ordered, because no key occurs twice in the first %d inputs", sampleSize)
+		return fmt.Errorf("cannot check Service.Ordered, because no key occurs twice in the first %d inputs", traffic.SampleSize)
 	}
 	return nil
 }
@@ -126,6 +136,7 @@ func (s Service) forCluster(t testing.TB, k *fakekafka.Cluster) (Service, error)
 	}
 	s.Options, s.Reset, s.Setup = nil, nil, nil
 	own := s
+	own.Skip = slices.Clone(s.Skip)
 	setup(t, k, &own)
 	before, after := reflect.ValueOf(s), reflect.ValueOf(own)
 	for i := range before.NumField() {
@@ -148,7 +159,7 @@ func (s *Service) deadLetters() []string {
 
 func (s *Service) repeatsAKey() bool {
 	seen := map[string]bool{}
-	for i := range sampleSize {
+	for i := range traffic.SampleSize {
 		if key := s.Input(i).Key; key != nil {
 			if seen[string(key)] {
 				return true

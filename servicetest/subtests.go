@@ -2,11 +2,13 @@ package servicetest
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
@@ -15,34 +17,58 @@ type event int
 
 const (
 	none       event = iota
+	unusual          // the service may fail it by design, so its failure says nothing about other subtests
 	deployment       // it excuses duplicates
 	incident         // it also excuses an error of an instance
 	searched         // each run with a fault is an incident
+	inspected        // it needs no cluster
 )
 
 // A subtest plays a workload. The verdict follows in testbed.finish.
 type subtest struct {
-	name  string
-	event event
-	play  func(*testbed)
-	cost  cost // of one run
+	name     string
+	event    event
+	play     func(*testbed)
+	cost     cost // of one run
+	isStrict bool
 }
 
+// subtests is in the order in which they run in turn.
 var subtests = []subtest{
-	{"Backlog", none, backlog, cost{2 * time.Second, 2}},
-	{"Trickle", none, trickle, cost{2 * time.Second, 5}},
-	{"ScaleOut", deployment, scaleOut, cost{5 * time.Second, 4}},
-	{"RollingRestart", deployment, rollingRestart, cost{5 * time.Second, 8}},
-	{"Zombie", incident, zombie, cost{4 * time.Second, 6}},
-	{"BrokerRestart", incident, brokerRestart, cost{12 * time.Second, 5}},
-	{"Faults", searched, inWaves, cost{4 * time.Second, 2}},
+	{"Backlog", none, backlog, cost{2 * time.Second, 2}, false},
+	{"Trickle", none, trickle, cost{2 * time.Second, 5}, false},
+	{"ScaleOut", deployment, scaleOut, cost{5 * time.Second, 4}, false},
+	{"RollingRestart", deployment, rollingRestart, cost{5 * time.Second, 8}, false},
+	{"Zombie", incident, zombie, cost{4 * time.Second, 6}, false},
+	{"BrokerRestart", incident, brokerRestart, cost{12 * time.Second, 5}, false},
+	{"BrokenWrites", incident, brokenWrites, cost{5 * time.Second, 6}, false},
+	{"Faults", searched, inWaves, cost{4 * time.Second, 2}, false},
+
+	{"OddInput", unusual, oddInput, cost{time.Second, 12}, true},
+	{"AbortedInput", unusual, abortedInput, cost{time.Second, 4}, true},
+	{"NewGroup", unusual, newGroup, cost{time.Second, 2}, true},
+	{"CleanStop", unusual, cleanStop, cost{2 * time.Second, 6}, true},
+	{"LongOutage", incident, longOutage, cost{longOutageTime + 5*time.Second, 5}, true},
+	{"Acks", inspected, nil, cost{}, true},
+}
+
+func subtestNames() (names []string) {
+	for _, sub := range subtests {
+		names = append(names, sub.name)
+	}
+	return names
+}
+
+// subtests returns those that apply with the service's setting of Strict. It includes the skipped ones.
+func (s *Service) subtests() []subtest {
+	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool { return sub.isStrict && !s.Strict })
 }
 
 func backlog(b *testbed) {
 	b.commitFirstOffsets()
 	b.input.SendToAll(b.profile.backlog())
 	if b.service.ExactlyOnce && b.profile.transactional {
-		b.input.SendAborted(10)
+		b.input.SendInTransactions(10, false)
 		b.input.SendToAll(1)
 	}
 	b.event("one instance had started with a backlog of %d inputs, and nothing was disturbed", b.checker.Mark())
@@ -51,17 +77,24 @@ func backlog(b *testbed) {
 	b.event("a few inputs had followed the backlog, and nothing was disturbed")
 	b.input.SendToAll(1) // a full batch must not be its last
 	b.awaitDone()
-	b.logRisks()
+	if b.service.Strict && b.service.Ordered && !b.checker.Summary().ComparedOrder && b.input.SendRepeatedKey() {
+		b.awaitDone() // the backlog of a slow service may be too short to repeat a key
+	}
+	b.checkRisks()
 }
 
-// logRisks logs what can go wrong in production although the test has passed.
-func (b *testbed) logRisks() {
+// checkRisks logs what can go wrong in production although the test has passed.
+func (b *testbed) checkRisks() {
+	const unordered = "cannot check Service.Ordered, because no two inputs with one key had outputs with one key"
 	judged := b.checker.Summary()
-	if acks := b.observer.Settings().WeakAcks; acks != nil {
-		b.t.Logf("servicetest: risk: the service writes to %s with acks=%d, so the failure of a leader can lose output", b.service.Out, *acks)
+	if writes := b.observer.Settings(); writes.WeakTopic != "" {
+		b.t.Log("servicetest: risk: " + weakAcks(writes.WeakTopic, writes.WeakAcks))
 	}
-	if b.service.Ordered && !judged.ComparedOrder {
-		b.t.Log("servicetest: risk: cannot check Service.Ordered, because no two inputs with one key had outputs with one key")
+	switch isUnchecked := b.service.Ordered && !judged.ComparedOrder; {
+	case isUnchecked && b.service.Strict:
+		b.conclude(&report.Problem{Kind: verdict.Risk, Headline: unordered})
+	case isUnchecked:
+		b.t.Log("servicetest: risk: " + unordered)
 	}
 	if len(b.contract.DeadLetters) > 0 && judged.Parked == 0 {
 		b.t.Log("servicetest: risk: cannot check the dead letters, because none of them names or contains an input")
@@ -70,7 +103,7 @@ func (b *testbed) logRisks() {
 
 func trickle(b *testbed) {
 	b.needMembers()
-	b.input.SkipTo(true, sampleSize)
+	b.input.SkipTo(true)
 	early := b.input.SendOptional()
 	b.event("one instance had started, in a group without committed offsets")
 	b.start("a")
@@ -84,7 +117,7 @@ func trickle(b *testbed) {
 	for range min(max(4*time.Second/cycle, 1), 12) {
 		deliver("a single input had arrived", b.sendOne)
 	}
-	if b.input.SkipTo(false, sampleSize) { // a batch without any result needs its commit too
+	if b.input.SkipTo(false) { // a batch without any result needs its commit too
 		deliver("a single input without a result had arrived", func() { b.input.Send(1) })
 	}
 	pause := time.Second + 2*b.profile.latency // its timer finds nothing to flush
@@ -160,32 +193,66 @@ func zombie(b *testbed) {
 	})
 }
 
-// brokerRestart has a busy and an idle instance, because an outage reaches them through different calls.
-func brokerRestart(b *testbed) {
-	const outage = 10 * time.Second
+func brokerRestart(b *testbed) { outage(b, 10*time.Second, func(string) {}) }
+
+// outage has a busy and an idle instance, because it reaches them through different calls. It calls during
+// with the name of the busy one, when it has begun.
+func outage(b *testbed, length time.Duration, during func(busy string)) {
+	const moment = 2 * time.Second
 	names := []string{"a", "b"}
 	if !b.profile.joins { // a second instance would read the same partitions
 		names = names[:1]
 	}
 	b.startWorking(names...)
-	idle := map[string]string{"a": "b", "b": "a"}[b.working("a")]
-	fetches := b.k.On(fakekafka.Fetch).From(idle).Optional().Delay(outage)
+	busy := b.working("a")
+	idle := map[string]string{"a": "b", "b": "a"}[busy]
+	fetches := b.k.On(fakekafka.Fetch).From(idle).Optional().Delay(5 * moment)
 	b.input.SendToAll(1) // this ends the fetches that the rule has missed
-	b.linger(outage/5, b.doneSoFar())
+	b.linger(moment, b.doneSoFar())
 	b.underTraffic(func() {
 		b.pileUp()
 		b.window += b.unhandled() // so that input also arrives during the outage
 		fetches.Remove()
-		b.event("all brokers refused connections for %s", outage)
-		b.meanwhile(func() {
-			var wg sync.WaitGroup
-			for _, broker := range core.Of(b.k).Brokers() {
-				wg.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(outage) })
-			}
-			wg.Wait()
-		})
+		b.event("all brokers refused connections for %s", length)
+		var brokers sync.WaitGroup
+		b.t.Cleanup(brokers.Wait)
+		for _, broker := range core.Of(b.k).Brokers() {
+			brokers.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(length) })
+		}
+		during(busy)
+		b.meanwhile(brokers.Wait)
 	})
 	if b.profile.joins {
 		b.settle(names...)
 	}
+}
+
+// brokenWrites lets commits pass while writes fail. An outage of the brokers would fail the commit that
+// loses a record too.
+func brokenWrites(b *testbed) {
+	if b.contract.Out == "" && len(b.known.invalid) == 0 {
+		b.t.Skip("the service writes to no topic")
+	}
+	length := 3 * time.Second
+	if b.service.Strict {
+		length = briefOutage
+	}
+	b.judgeOnlyLosses()
+	b.restartsExited = true
+	b.startWorking("a")
+	b.checker.Disturb()
+	writes := func() *fakekafka.FaultRule { return b.k.On(fakekafka.Produce).From("a").Optional() }
+	breakWrites := func(rule *fakekafka.FaultRule, d time.Duration) {
+		b.input.SendToAll(b.profile.inputFor(time.Second, 4, 12))
+		b.linger(d+b.profile.latency, b.handledSoFar())
+		rule.Remove()
+		b.input.SendToAll(1) // its commit passes over any input that the service has dropped
+		b.awaitResults()
+	}
+	b.event("one write had lost its connection before the broker stored it")
+	breakWrites(writes().Times(1).Drop(), time.Second)
+	b.event("one write had lost its connection after the broker stored it")
+	breakWrites(writes().Times(1).LoseReply(), time.Second)
+	b.event("each write had lost its connection for %s, while commits worked", length)
+	breakWrites(writes().Drop(), length)
 }

@@ -92,12 +92,16 @@ func (s *suite) admit() (done func()) {
 	return func() { <-s.clusters }
 }
 
-func (s *suite) options(e event, more ...fakekafka.Option) []fakekafka.Option {
+func (s *suite) options(sub subtest, more ...fakekafka.Option) []fakekafka.Option {
+	limit := s.timeouts.Long // of a stop
+	if sub.isStrict && sub.event == incident {
+		limit = max(limit, 2*stopLimit)
+	}
 	rules := core.Set(func(o *core.Options) {
-		o.NoProcessErrors = e != incident
+		o.NoProcessErrors = sub.event != incident
 		o.IntendedRaces, o.NoTimelines = true, true
 	})
-	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(s.timeouts.Long), rules}, more)
+	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), rules}, more)
 }
 
 // An outcome is the result of a subtest or of the probe.
@@ -108,11 +112,14 @@ type outcome struct {
 }
 
 func (s *suite) run(t *testing.T, sub subtest) {
+	if slices.Contains(s.service.Skip, sub.name) {
+		t.Skip("Service.Skip names it")
+	}
 	ctx := s.aborted
-	if sub.event == none {
+	if sub.event == none || sub.event == inspected {
 		ctx = s.ctx
 	}
-	if sub.event != searched { // a search admits each of its runs
+	if sub.event != searched && sub.event != inspected { // a search admits each of its runs
 		defer s.admit()()
 	}
 	var o outcome
@@ -121,6 +128,8 @@ func (s *suite) run(t *testing.T, sub subtest) {
 		t.Skip(context.Cause(ctx))
 	case ctx.Err() != nil:
 		o.problems = []*report.Problem{s.outOfTime()}
+	case sub.event == inspected:
+		o = s.checkAcks(t)
 	case sub.event == searched:
 		o = s.search(ctx, t, sub)
 	default:
@@ -140,7 +149,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	}
 	b := s.newTestbed(ctx, s.known)
 	res := capture.Run(func(t testing.TB) {
-		k := fakekafka.Start(t, s.options(sub.event, core.Option(func(o *core.Options) (err error) {
+		k := fakekafka.Start(t, s.options(sub, core.Option(func(o *core.Options) (err error) {
 			o.WrapContext = b.checks.wrap
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
@@ -196,11 +205,15 @@ func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
 	var whole []string
 	for _, p := range problems {
 		t.Fail()
+		if sub.event == unusual && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
+			p.Signature = sub.name
+		}
 		fmt.Fprint(t.Output(), "servicetest: "+s.report.Add(sub.name, p))
 		whole = append(whole, p.Headline+"\n"+p.Whole)
 
 		// Subtests in turn could take minutes to find the same loss again.
-		isFinal := p.Kind.IsConclusive() && (sub.event == none || s.profile.instances == 1)
+		isInTurn := s.profile.instances == 1 && sub.event != unusual
+		isFinal := p.Kind.IsConclusive() && (sub.event == none || isInTurn)
 		if isFinal || (sub.event == none && p.LacksResults) {
 			s.abort(fmt.Errorf("%s has found a missing or wrong result", sub.name))
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
@@ -25,6 +25,7 @@ type testbed struct {
 	timeouts  wait.Timeouts
 	ctx       context.Context // its cancellation skips the run, and its deadline fails it
 	outOfTime func() *report.Problem
+	faults    schedule.Schedule // of a run of the search
 
 	t        testing.TB
 	k        *fakekafka.Cluster
@@ -34,15 +35,22 @@ type testbed struct {
 	input    *traffic.Sender
 	observer *traffic.Observer
 
-	apps          map[string]*fakekafka.App
-	checks        checks
-	maxMembers    int // that the group has had
-	window        int // waits send more input while fewer than this many results are missing
-	endsWithCrash bool
-	isStopping    bool // the workload has ended
+	apps       map[string]*fakekafka.App
+	checks     checks
+	maxMembers int  // that the group has had
+	window     int  // waits send more input while fewer than this many results are missing
+	isStopping bool // the workload has ended
+
+	// A workload may change these rules.
+	endsWithCrash  bool
+	judgesEnd      bool   // the results are checked again after the last stop
+	onlyLosses     bool   // duplicates, any order and unknown outputs are allowed
+	restartsExited bool   // an instance that ends without an error is started again
+	whyOnce        string // see report.Evidence
 
 	notes         []report.Note
 	noted         []*report.Problem // those after which the run has gone on
+	ignored       *report.Problem   // the first unknown output since the event, if onlyLosses has allowed one
 	circumstances *report.Problem   // of a failure that the cluster or the user has reported
 	hasFailed     bool              // with a problem of its own
 	wasSkipped    bool
@@ -51,7 +59,7 @@ type testbed struct {
 func (s *suite) newTestbed(ctx context.Context, known knowledge) *testbed {
 	return &testbed{
 		service: s.service, profile: s.profile, known: known, timeouts: s.timeouts, ctx: ctx, outOfTime: s.outOfTime,
-		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails,
+		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails, judgesEnd: true,
 	}
 }
 
@@ -75,14 +83,10 @@ func (b *testbed) setUp() {
 	}
 	b.service, b.g = s, b.k.Group(s.Group)
 	b.contract = verdict.Contract{
-		In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), Ordered: s.Ordered, ExactlyOnce: s.ExactlyOnce,
+		In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), ExactlyOnce: s.ExactlyOnce,
 		Partitions: partitions, Matching: traffic.View(b.k, s.Out), Invalid: b.known.invalid,
 	}
-	search := core.Of(b.k).Options.Search
-	hasFaults := search != nil && search.HasFaults()
-	if hasFaults && search.RejectsOnce() {
-		b.contract.Ordered = false
-	}
+	b.contract.Ordered = s.Ordered && !b.faults.RejectsOnce() // later writes may overtake the rejected one
 	source := traffic.Source{Input: s.Input, Output: s.Output}
 	if s.Stored != nil {
 		source.Stored = func(i int) (int, int) { return s.Stored(b.t, b.k, i) }
@@ -90,9 +94,15 @@ func (b *testbed) setUp() {
 	b.checker = verdict.New(b.contract)
 	b.observer = traffic.NewObserver(b.t, b.k, s.Group, b.contract, source)
 	b.input = traffic.NewSender(b.t, b.k, s.In, source, func(in verdict.Input) { b.check(b.checker.Sent(in)) })
-	if hasFaults {
+	if len(b.faults) > 0 {
 		b.checker.Disturb()
 	}
+}
+
+// judgeOnlyLosses sets onlyLosses, and allows missing commits too.
+func (b *testbed) judgeOnlyLosses() {
+	b.onlyLosses = true
+	b.checker.IgnoreCommits()
 }
 
 // commitFirstOffsets makes a client that starts at the latest offset read all input.
@@ -130,8 +140,8 @@ func (b *testbed) startWorking(names ...string) {
 
 // sendOne sends the next input that has a result.
 func (b *testbed) sendOne() {
-	if !b.input.SkipTo(true, sampleSize) {
-		b.misuse("there is nothing to check, because %d inputs in a row have no output and no effect", sampleSize)
+	if !b.input.SkipTo(true) {
+		b.misuse("there is nothing to check, because %d inputs in a row have no output and no effect", traffic.SampleSize)
 	}
 	b.input.Send(1)
 }
@@ -184,8 +194,10 @@ func (b *testbed) finish() {
 		}
 		wg.Wait()
 	})
-	b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
-	b.check(b.checker.Close())
+	if b.judgesEnd {
+		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
+		b.check(b.checker.Close())
+	}
 	if len(b.noted) == 0 {
 		b.t.Logf("servicetest: %s", b.summary())
 	}

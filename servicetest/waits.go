@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -24,6 +25,11 @@ func (b *testbed) step() {
 		b.fail(b.outOfTime())
 	case err != nil:
 		b.t.Skip(context.Cause(b.ctx))
+	}
+	if b.restartsExited && !b.isStopping {
+		if name := b.exitedInstance(); name != "" {
+			_ = b.apps[name].Restart()
+		}
 	}
 	b.check(b.checker.Observe(b.observer.Read(b.checker.Unstored())))
 	if b.window > 0 {
@@ -68,7 +74,7 @@ func (b *testbed) poll(check func() wait.Sample) *giveUp {
 		exited = b.exitedInstance() // first, so that the step sees its last results
 		b.step()
 		s := check()
-		if s.Met {
+		if s.Met || b.restartsExited {
 			exited = ""
 		}
 		s.Met = s.Met || exited != ""
@@ -124,6 +130,11 @@ func (b *testbed) await(done func() bool) {
 		b.checker.IgnoreCommits() // each later wait would fail in the same way
 	}
 	b.reportWait(b.evidence().Describe(f), f.Input, diagnose.Wait{For: diagnose.Commits, Size: 1}, why)
+}
+
+// awaitFetch waits for the first fetch. Some input must be unfinished.
+func (b *testbed) awaitFetch() {
+	b.await(func() bool { return b.k.Requests(fakekafka.Fetch).Count() > 0 })
 }
 
 // awaitResults waits until the input that was sent so far has its results.

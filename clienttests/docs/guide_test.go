@@ -25,6 +25,8 @@ const (
 	franzGo   = "franz-go"
 	ibmSarama = "sarama"
 	kafkaGo   = "kafka-go"
+
+	kafkaGoSkip = `Skip: []string{"AbortedInput"}` // the guide tells its users to add this
 )
 
 var (
@@ -154,6 +156,7 @@ func TestGuideEqualsQuickstart(t *testing.T) {
 	for _, b := range g.excerpts {
 		assert.Contains(t, unindent(sources), unindent(b.code), "%s is not a part of service.go or of the tests in %s", b, shapes)
 	}
+	assert.Contains(t, readText(t, "../../docs", guidePage), kafkaGoSkip)
 	files := []string{g.helpers.code}
 	for _, b := range g.tests {
 		if isFile(b) {
@@ -192,16 +195,20 @@ func TestServices(t *testing.T) {
 	var subtests []subtest
 	for client, service := range readGuide(t).services {
 		subtests = append(subtests, subtest{client, func(t *testing.T) {
-			dir, tests := t.TempDir(), 0
+			dir, tests, skips := t.TempDir(), 0, 0
 			writeFile(t, dir, "quickstart/service.go", service)
 			for _, name := range billingTests {
 				text := readBillingTest(t, name)
+				if client == kafkaGo {
+					skips += strings.Count(text, "Strict: true,")
+					text = strings.Replace(text, "Strict: true,", "Strict: true, "+kafkaGoSkip+",", 1)
+				}
 				writeFile(t, dir, "quickstart/"+name, text)
 				tests += len(testFunction.FindAllString(text, -1))
 			}
 			out := goTestAsUser(t, dir, "-v", "-timeout=1h", fmt.Sprint("-count=", *serviceRuns), "./quickstart")
 			require.Equal(t, tests**serviceRuns, strings.Count(out, "\n--- PASS"), out)
-			require.NotContains(t, out, "--- SKIP")
+			require.Equal(t, *serviceRuns*skips, strings.Count(out, "--- SKIP"), out)
 			t.Log(out[strings.LastIndex(out, "\nok")+1:])
 		}})
 	}

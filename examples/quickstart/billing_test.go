@@ -30,6 +30,6 @@ func TestBilling(t *testing.T) {
 			}
 			return []fakekafka.Record{fakekafka.JSON(fmt.Sprintf(`{"order":"o-%d","paid":1200}`, i)).WithKey(customer(i))}
 		},
-		Ordered: true,
+		Ordered: true, Strict: true,
 	})
 }

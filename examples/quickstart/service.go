@@ -59,13 +59,16 @@ func Run(ctx context.Context, getenv func(string) string, opts ...kgo.Opt) error
 		kgo.ConsumerGroup(cmp.Or(getenv("KAFKA_GROUP"), "billing")),
 		kgo.ConsumeTopics(cmp.Or(getenv("ORDERS_TOPIC"), "orders")),
 		kgo.DisableAutoCommit(),
-		kgo.BlockRebalanceOnPoll(), // keeps the partitions until their orders are committed
+		kgo.BlockRebalanceOnPoll(),                   // keeps the partitions until their orders are committed
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()), // by default, it gets aborted orders too
 		kgo.WithContext(work),
 	}, opts...)...)
 	if err != nil {
 		return err
 	}
 	defer cl.CloseAllowingRebalance() // leaves the group
+	// In an outage, no context ends a write that the broker may have received. Only Close does.
+	defer context.AfterFunc(work, cl.CloseAllowingRebalance)()
 
 	for {
 		fetches := cl.PollRecords(ctx, 100)

@@ -29,6 +29,8 @@ func consume(ctx context.Context, brokers, group string, topics []string, handle
 		return err
 	}
 	defer cl.CloseAllowingRebalance()
+	// In an outage, no context ends a write that the broker may have received. Only Close does.
+	defer context.AfterFunc(work, cl.CloseAllowingRebalance)()
 	for {
 		fetches := cl.PollRecords(ctx, 100)
 		if ctx.Err() != nil {

@@ -43,7 +43,7 @@ func TestDeposits(t *testing.T) {
 				return pgtest.Number(t, conn, "SELECT count(*) FROM deposits WHERE id = $1", fmt.Sprint("d-", i)), 1
 			}
 		},
-		ExactlyOnce: true,
+		ExactlyOnce: true, Strict: true,
 	})
 }
 

@@ -21,7 +21,7 @@ func TestNotify(t *testing.T) {
 	t.Parallel()
 	servicetest.Run(t, servicetest.Service{
 		Options: []fakekafka.Option{fakekafka.Topic("alerts", 4)},
-		Group:   "notifier", In: "alerts",
+		Group:   "notifier", In: "alerts", Strict: true,
 		Input: func(i int) fakekafka.Record { return fakekafka.V(fmt.Sprint("alert ", i)) },
 		Setup: func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
 			var mu sync.Mutex

@@ -78,8 +78,9 @@ type Test interface {
 	// Explain returns the lines that a failed wait for a group shows: the ends of processes, and then the
 	// other causes with the state of the instances. It considers only the lag of one topic.
 	Explain(w diagnose.Wait, topic string) (ends, state []string)
-	// ProduceAborted writes a fakekafka.Record to its partition, in a transaction that it then aborts.
-	ProduceAborted(topic string, record any) error
+	// ProduceInTransaction writes a fakekafka.Record to its partition, in a transaction that it then commits
+	// or aborts.
+	ProduceInTransaction(topic string, record any, commit bool) error
 	// Link returns what connects a *fakekafka.Process to the brokers.
 	Link(incarnation any) Link
 }

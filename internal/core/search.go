@@ -31,8 +31,6 @@ type Run interface {
 	WaitEnded(expired bool)
 	// HasFaults reports whether the run's schedule has any.
 	HasFaults() bool
-	// RejectsOnce reports whether its schedule rejects one write, which later writes may overtake.
-	RejectsOnce() bool
 	// Disturbing reports whether the search has added a member to a group, and the group has yet to
 	// recover from it. The control loop is notified when that ends. It may be called on the loop.
 	Disturbing() bool

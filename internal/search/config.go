@@ -30,6 +30,8 @@ type Config struct {
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// SeparatesRuns is set if the command gives each run its own directory or number.
 	SeparatesRuns bool
+	// TestOf, if set, replaces Test for a test that depends on the faults of its run.
+	TestOf func(schedule.Schedule) func(testing.TB, *fakekafka.Cluster)
 	// NoBubbles runs the test in real time even on an in-memory network. Clients that run beside the
 	// search could otherwise share state with its bubbles.
 	NoBubbles bool
@@ -143,7 +145,7 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 
 func (s Config) validate() error {
 	switch {
-	case s.Test == nil && s.Command == nil:
+	case s.Test == nil && s.TestOf == nil && s.Command == nil:
 		return errors.New("Scenario.Test is nil")
 	case s.Replay.HasKind(schedule.LateInput) && s.StartLate == nil:
 		return fmt.Errorf("%s needs fakekafka explore, with several records from -load", schedule.LateInput)

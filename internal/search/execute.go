@@ -116,6 +116,9 @@ func (s *search) execute(c *settings, a attempt) result {
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout + a.checkPosition, Recovery: c.recovery,
 		ChecksMembers: slices.Contains(c.Faults, schedule.TakePartitions),
 	}
+	if c.TestOf != nil {
+		run.Test = c.TestOf(faults)
+	}
 	if c.Command != nil {
 		start := c.Command.Start
 		if res.judged.LateInput {

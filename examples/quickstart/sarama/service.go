@@ -55,6 +55,7 @@ func Run(ctx context.Context, getenv func(string) string) error {
 	brokers := strings.Split(getenv("KAFKA_BROKERS"), ",")
 	config := sarama.NewConfig()
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest // by default, a new group skips older orders
+	config.Consumer.IsolationLevel = sarama.ReadCommitted // by default, it gets aborted orders too
 	config.Producer.RequiredAcks = sarama.WaitForAll      // by default, only the leader has the write
 	config.Producer.Return.Successes = true               // a SyncProducer requires it
 	producer, err := sarama.NewSyncProducer(brokers, config)

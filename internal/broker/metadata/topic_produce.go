@@ -19,9 +19,9 @@ func (st *Store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 	return st.AppendBatches(name, index, batches)
 }
 
-// ProduceAborted appends a transactional record and the marker that aborts it. No coordinator knows
-// the transaction.
-func (st *Store) ProduceAborted(name string, index int32, rec partitionlog.Record) error {
+// ProduceInTransaction appends a transactional record and the marker that commits or aborts it. No
+// coordinator knows the transaction.
+func (st *Store) ProduceInTransaction(name string, index int32, rec partitionlog.Record, commit bool) error {
 	const producerID = 1 << 62 // far above the IDs of clients
 	p, err := st.openPartition(name, index)
 	if err != nil {
@@ -38,7 +38,7 @@ func (st *Store) ProduceAborted(name string, index int32, rec partitionlog.Recor
 		// This origin needs no sequence numbers.
 		_, e := l.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator, Verification: verified})
 		if e == nil {
-			_, e = l.AppendMarker(now, partitionlog.Marker{ProducerID: producerID})
+			_, e = l.AppendMarker(now, partitionlog.Marker{ProducerID: producerID, Commit: commit})
 		}
 		if e != nil {
 			return wire.Code(e.Code)

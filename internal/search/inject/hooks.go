@@ -28,8 +28,6 @@ func (h hooks) WaitEnded(expired bool) { h.r.t.waitExpired.Store(expired && !h.r
 
 func (h hooks) HasFaults() bool { return len(h.r.Schedule) > 0 }
 
-func (h hooks) RejectsOnce() bool { return h.r.Schedule.RejectsOnce() }
-
 func (h hooks) Disturbing() bool { return h.r.Disturbing() }
 
 // Stopping is false after Test, because the judge has its own rules for a restart.

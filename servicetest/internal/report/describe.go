@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -78,7 +79,7 @@ func (e *Evidence) whyOnce() string {
 	if e.Contract.ExactlyOnce {
 		return "although ExactlyOnce is set"
 	}
-	return "although nothing was disturbed"
+	return cmp.Or(e.WhyOnce, "although nothing was disturbed")
 }
 
 // deliveries tells a redelivery from an input that the service has received once and handled twice.

@@ -18,6 +18,7 @@ type Evidence struct {
 	Contract verdict.Contract
 	InputAt  func(verdict.Place) *verdict.Input // may return nil
 	Owners   map[int32]string
+	WhyOnce  string // why an undisturbed input must have no duplicate, if the workload has a reason of its own
 
 	Start   time.Time
 	Events  []model.Event // of the group and its processes

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -30,7 +29,10 @@ func (r *Report) Add(subtest string, p *Problem) string {
 	if !slices.Contains(known.subtests, subtest) {
 		known.subtests = append(known.subtests, subtest)
 	}
-	headline := fmt.Sprintf("the same problem as in %s, after this event: %s", known.subtests[0], p.Event)
+	headline := "the same problem as in " + known.subtests[0]
+	if p.Event != "" {
+		headline += ", after this event: " + p.Event
+	}
 	if len(p.Replay) == 0 {
 		return heading(headline)
 	}

@@ -37,15 +37,16 @@ type reader struct {
 type Settings struct {
 	MinBytes int // of the latest fetch
 	MaxWait  time.Duration
-	WeakAcks *int16 // of a write to the output, if it is not acks=all
+
+	HasWritten bool   // to the output or to a dead-letter topic
+	WeakTopic  string // one of those to which it has written without acks=all, or ""
+	WeakAcks   int16
 }
 
 func watch(k *fakekafka.Cluster, c verdict.Contract) *Requests {
 	r := &Requests{k: k, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{}}
 	k.On(fakekafka.Fetch).Optional().Observe(r.fetched)
-	if c.Out != "" {
-		k.On(fakekafka.Produce).Topic(c.Out).Optional().Observe(r.produced)
-	}
+	k.On(fakekafka.Produce).Optional().Observe(r.produced)
 	return r
 }
 
@@ -105,8 +106,15 @@ func lastOffset(batches []byte) (last int64, ok bool) {
 func (r *Requests) produced(c *fakekafka.Call) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if acks := c.Request.(*kmsg.ProduceRequest).Acks; acks >= 0 {
-		r.settings.WeakAcks = &acks
+	req := c.Request.(*kmsg.ProduceRequest)
+	for _, t := range req.Topics {
+		if t.Topic != r.contract.Out && !slices.Contains(r.contract.DeadLetters, t.Topic) {
+			continue
+		}
+		r.settings.HasWritten = true
+		if req.Acks >= 0 && r.settings.WeakTopic == "" {
+			r.settings.WeakTopic, r.settings.WeakAcks = t.Topic, req.Acks
+		}
 	}
 	resp, ok := c.Response.(*kmsg.ProduceResponse)
 	if !ok {

@@ -10,6 +10,13 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
+const (
+	// SampleSize is how many inputs are examined in a search for one of a certain kind.
+	SampleSize = 1000
+	// perPartition bounds the inputs that it may take to reach all partitions.
+	perPartition = 16
+)
+
 // Source has the functions of a valid servicetest.Service, for one cluster.
 type Source struct {
 	Input  func(i int) fakekafka.Record
@@ -27,8 +34,9 @@ type Sender struct {
 	source  Source
 	sending func(verdict.Input)
 
-	next       int   // the number of the next input
-	omitted    []int // the numbers below next that were not sent
+	next       int      // the number of the next input
+	omitted    []int    // the numbers below next that were not sent
+	variants   []string // the names of those that were sent
 	partitions int
 	keys       map[string]int32 // the partition of each key
 }
@@ -59,7 +67,6 @@ func (s *Sender) record(i int) fakekafka.Record {
 // Round returns how many of the next inputs it takes to reach each partition that gets input soon,
 // and the number of those partitions.
 func (s *Sender) Round() (inputs, partitions int) {
-	const perPartition = 16
 	reached := map[int32]bool{}
 	for n := 0; n < perPartition*s.partitions && len(reached) < s.partitions; n++ {
 		if p := s.record(s.next + n).Partition; !reached[p] {
@@ -103,23 +110,24 @@ func (s *Sender) SendOptional() int {
 	return in.Number
 }
 
-// SendAborted sends n inputs in aborted transactions.
-func (s *Sender) SendAborted(n int) {
-	for range n {
-		in := s.take()
-		in.Aborted = true
-		in.Record.Offset = s.topic.EndOffset(in.Record.Partition)
-		s.sending(in)
-		if err := s.cluster.ProduceAborted(s.name, in.Record); err != nil {
-			s.t.Fatalf("input %d: %v", in.Number, err)
+// SendToAllValid sends an input with a result to each partition that gets one soon. It omits the others.
+func (s *Sender) SendToAllValid() {
+	_, partitions := s.Round()
+	var inputs []verdict.Input
+	isReached := map[int32]bool{}
+	for end := s.next + perPartition*s.partitions; len(inputs) < partitions && (len(inputs) == 0 || s.next < end) && s.SkipTo(true); {
+		if in := s.take(); !isReached[in.Record.Partition] {
+			isReached[in.Record.Partition] = true
+			inputs = append(inputs, in)
 		}
 	}
+	s.produce(inputs...)
 }
 
 // SkipTo omits the inputs before the next one with a result, or without one. It omits nothing and
-// returns false if there is none within the limit.
-func (s *Sender) SkipTo(hasResult bool, limit int) bool {
-	for i := s.next; i < s.next+limit; i++ {
+// returns false if there is none within SampleSize.
+func (s *Sender) SkipTo(hasResult bool) bool {
+	for i := s.next; i < s.next+SampleSize; i++ {
 		if in, _ := s.describe(i); in.HasResult() == hasResult {
 			for ; s.next < i; s.next++ {
 				s.omitted = append(s.omitted, s.next)
@@ -176,6 +184,10 @@ func (s *Sender) produce(inputs ...verdict.Input) {
 		s.sending(in)
 		records = append(records, in.Record)
 	}
+	s.write(records...)
+}
+
+func (s *Sender) write(records ...fakekafka.Record) {
 	if len(records) > 0 && s.topic.Produce(records...) != nil {
 		s.t.FailNow()
 	}

@@ -32,7 +32,7 @@ func TestOmittedInputIsSentLater(t *testing.T) {
 		Input:  func(i int) fk.Record { return fk.V(fmt.Sprint(i)) },
 		Stored: func(i int) (int, int) { return 0, i / 2 },
 	}, func(in verdict.Input) { sent = append(sent, fmt.Sprint(in.Number, "@", in.Record.Offset)) })
-	require.True(t, s.SkipTo(true, 10))
+	require.True(t, s.SkipTo(true))
 	s.Send(1)
 	s.SendAllBelow(4)
 	require.Equal(t, []string{"2@0", "0@1", "1@2", "3@3"}, sent)
@@ -41,7 +41,7 @@ func TestOmittedInputIsSentLater(t *testing.T) {
 func TestObserverReadsOnlyCommittedOutput(t *testing.T) {
 	k := fk.Start(t, fk.Topic("in", 1), fk.Topic("out", 1))
 	o := NewObserver(t, k, "g", verdict.Contract{In: "in", Out: "out"}, Source{})
-	require.NoError(t, core.Of(k).ProduceAborted("out", fk.V("aborted")))
+	require.NoError(t, core.Of(k).ProduceInTransaction("out", fk.V("aborted"), false))
 	k.Topic("out").Produce(fk.V("committed"))
 	outputs := o.Read(nil, nil).Outputs
 	require.Len(t, outputs, 1)

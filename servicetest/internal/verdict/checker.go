@@ -27,10 +27,11 @@ type Checker struct {
 	group     model.State
 	committed map[int32]int64 // the highest offsets so far
 
-	isDisturbed    bool
-	ignoresCommits bool
-	mayPark        Mark // the inputs before it may be parked instead of handled
-	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance
+	isDisturbed        bool
+	ignoresCommits     bool
+	requiresEarlyInput bool
+	mayPark            Mark // the inputs before it may be parked instead of handled
+	mayRepeat          Mark // the inputs before it were sent before a rebalance within one instance
 
 	isWorking        bool // the service has written or committed something
 	comparedOrder    bool
@@ -109,6 +110,10 @@ func (c *Checker) ForbidParking() { c.mayPark = c.Mark() }
 
 // IgnoreCommits makes an input finished as soon as it has its results.
 func (c *Checker) IgnoreCommits() { c.ignoresCommits = true }
+
+// RequireEarlyInput requires the results of the inputs that precede the first commit of their partition,
+// even if the members of one instance take that partition from each other.
+func (c *Checker) RequireEarlyInput() { c.requiresEarlyInput = true }
 
 // Observe checks what the service has done. It returns no missing result, because that may still come.
 func (c *Checker) Observe(o Observation) []Finding {

@@ -5,7 +5,7 @@ import "github.com/fakekafka/fakekafka/internal/match"
 // Kind is a class of failures. Failures of one kind probably have one cause. The worst come first.
 type Kind int
 
-// The kinds. A Checker returns no Exited, Unstable, NotLeft, OutOfTime or Other.
+// The kinds. A Checker returns only those that are about inputs, results and commits.
 const (
 	Lost        Kind = iota // an input is committed, but lacks a result
 	Wrong                   // there is a result that no input should cause
@@ -19,6 +19,8 @@ const (
 	BadCommit               // an offset is beyond the end, or has moved back
 	Uncommitted             // all results are there, but a commit is missing
 	NotLeft                 // a stopped instance is still in its group
+	SlowStop                // an instance has not returned in time
+	Risk                    // a setting can lose data, or a promise cannot be checked
 	OutOfTime               // the deadline of go test has come
 )
 
@@ -26,7 +28,7 @@ const (
 func (k Kind) IsConclusive() bool { return k <= Misuse || k == OutOfTime }
 
 // AllowsMore reports whether a run can go on after a failure of this kind, and still find a loss.
-func (k Kind) AllowsMore() bool { return k >= Reordered && k <= NotLeft }
+func (k Kind) AllowsMore() bool { return k >= Reordered && k <= Risk }
 
 // Rule says which rule a finding breaks, and so which of its fields are set.
 type Rule int

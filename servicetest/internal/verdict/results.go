@@ -14,7 +14,8 @@ func (c *Checker) observeGroup(s model.State, ends []int64) {
 	if len(s.Members) > 1 && (s.Epoch != c.group.Epoch || !groupstate.Settled(s)) {
 		c.mayRepeat = c.Mark()
 		for _, in := range c.open { // without a commit, the next owner may start at the latest offset
-			in.Optional = len(s.Offsets) < c.contract.Partitions && c.committed[in.Record.Partition] == 0
+			lacksOffset := len(s.Offsets) < c.contract.Partitions && c.committed[in.Record.Partition] == 0
+			in.Optional = lacksOffset && !c.requiresEarlyInput
 		}
 	}
 	c.group = s

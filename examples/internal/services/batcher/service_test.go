@@ -31,6 +31,6 @@ func TestCorrectWorkers(t *testing.T) {
 			}
 			return []fakekafka.Record{fakekafka.JSON(fmt.Sprintf(`{"id":"u-%d","cents":%d}`, i, 3*units(i))).WithKey(customer(i))}
 		},
-		Ordered: true,
+		Ordered: true, Strict: true,
 	})
 }

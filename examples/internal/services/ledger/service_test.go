@@ -62,6 +62,7 @@ func TestCorrectWorkers(t *testing.T) {
 				return pgtest.Number(t, conn, "SELECT count(*) FROM entries WHERE posting_id = $1", fmt.Sprint("p-", i)), want
 			}
 		},
-		ExactlyOnce: true,
+		ExactlyOnce: true, Strict: true,
+		Skip: []string{"AbortedInput"}, // kafka-go delivers aborted records
 	})
 }

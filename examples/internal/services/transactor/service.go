@@ -76,6 +76,8 @@ func Run(ctx context.Context, getenv func(string) string) error {
 		return fmt.Errorf("create client: %w", err)
 	}
 	defer session.Close()
+	// In an outage, no context ends a write that the broker may have received. Only Close does.
+	defer context.AfterFunc(work, session.Close)()
 
 	// Abort any transaction that the previous run left open, because it blocks consumers.
 	_, _, err = session.Client().ProducerID(ctx)

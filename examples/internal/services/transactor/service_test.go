@@ -45,6 +45,6 @@ func TestCorrectWorkers(t *testing.T) {
 			}
 			return shipments
 		},
-		Ordered: true, ExactlyOnce: true,
+		Ordered: true, Strict: true, ExactlyOnce: true,
 	})
 }

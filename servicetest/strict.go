@@ -1,0 +1,136 @@
+package servicetest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/run/exitnote"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// This file has the subtests that need Service.Strict, because some services fail them by design.
+
+func oddInput(b *testbed) {
+	b.judgeOnlyLosses()
+	b.startWorking("a")
+	note := exitnote.Start(os.Stderr) // a panic on a goroutine of the service ends the test binary
+	b.t.Cleanup(note.Discard)
+	sending := func(name string, r fakekafka.Record) {
+		b.event("a record with %s had arrived: %s", name, r)
+		note.Set(fmt.Sprintf("servicetest: the latest variant of %s was a record with %s: %s", b.t.Name(), name, r))
+	}
+	for b.input.SendVariant(b.written(), sending) {
+		b.awaitResults()
+	}
+	b.judgesEnd = false // a variant may remove the effect of an earlier input
+}
+
+// written returns the topics to which the service writes.
+func (b *testbed) written() []string {
+	return slices.DeleteFunc(append([]string{b.contract.Out}, b.contract.DeadLetters...), func(topic string) bool { return topic == "" })
+}
+
+func abortedInput(b *testbed) {
+	b.commitFirstOffsets()
+	round, _ := b.input.Round()
+	if b.input.SendCompacted(2*round) == 0 {
+		b.t.Log("servicetest: cannot check the gaps that compaction leaves, because the input has no keys")
+	}
+	b.event("one instance had started on a log with gaps from compaction")
+	b.start("a")
+	b.awaitDone()
+	for _, commit := range []bool{true, false} {
+		if commit {
+			b.event("input had arrived in committed transactions, whose markers leave gaps in the offsets")
+		} else {
+			b.event("input had arrived in aborted transactions, followed by valid input")
+		}
+		b.input.SendInTransactions(round, commit)
+		b.input.SendToAllValid()
+		b.awaitDone()
+	}
+}
+
+func newGroup(b *testbed) {
+	b.checker.RequireEarlyInput()
+	b.input.SendToAllValid()
+	b.event("the first instance of a new group had started, with input waiting")
+	b.start("a")
+	if b.profile.joins {
+		b.awaitFetching()
+	} else {
+		b.awaitFetch()
+	}
+	b.input.SendToAll(1) // its commit shows at once that the earlier input is lost
+}
+
+func cleanStop(b *testbed) {
+	const (
+		rounds = 3 // a commit timer may fire just before a stop
+		moment = time.Second / 2
+	)
+	b.timeouts.Short = b.timeouts.Long // the checker does not know that an instance is starting
+	b.whyOnce = "although its instance had finished it before a clean stop"
+	b.startWorking("a")
+	for range rounds {
+		b.linger(moment, b.doneSoFar()) // the acknowledgement follows the result
+		b.event(`instance "a" was stopped when it was idle and all results were visible, and was then started again`)
+		b.meanwhile(func() { _ = b.apps["a"].Restart() })
+		b.input.SendToAllValid()
+		b.awaitResults()
+	}
+}
+
+const (
+	longOutageTime = 50 * time.Second // franz-go retries for up to 45 s
+	stopLimit      = 30 * time.Second // the default of Kubernetes
+)
+
+// longOutage stops the busy instance and starts it again, while the idle one must outlast the outage.
+func longOutage(b *testbed) {
+	outage(b, longOutageTime, func(busy string) {
+		b.linger(time.Second, never) // its requests have begun to fail
+		app, stopped := b.apps[busy], make(chan struct{})
+		b.event("instance %q was told to stop during an outage of %s, and was then started again", busy, longOutageTime)
+		go func() {
+			defer close(stopped)
+			_ = app.Stop()
+		}()
+		b.t.Cleanup(func() { <-stopped })
+		if !b.linger(stopLimit, func() bool { return concurrent.Closed(stopped) }) {
+			p := &report.Problem{
+				Kind:     verdict.SlowStop,
+				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, while the brokers were unreachable", busy, stopLimit),
+			}
+			b.reportWait(p, nil, diagnose.Wait{For: diagnose.Nothing, Process: b.k.Name(busy), Unfinished: true}, nil)
+			app.Crash()
+		}
+		<-stopped
+		_ = app.Restart()
+		b.event("all brokers refused connections for %s", longOutageTime)
+	})
+}
+
+// checkAcks judges the writes of the probe.
+func (s *suite) checkAcks(t *testing.T) outcome {
+	switch writes := s.profile.requests; {
+	case s.service.Out == "" && s.service.DeadLetter == "":
+		t.Skip("the service writes to no topic")
+	case !writes.HasWritten:
+		t.Skip("cannot check, because the service has written to no topic in the probe")
+	case writes.WeakTopic != "":
+		return outcome{problems: []*report.Problem{{Kind: verdict.Risk, Signature: "acks", Headline: weakAcks(writes.WeakTopic, writes.WeakAcks) + "; use acks=all"}}}
+	}
+	return outcome{}
+}
+
+func weakAcks(topic string, acks int16) string {
+	return fmt.Sprintf("the service writes to %s with acks=%d, so the failure of a leader can lose output", topic, acks)
+}
