@@ -43,7 +43,7 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 		Name: t.Name(), TB: t, Options: s.options(sub), TestOf: f.testOf, Replay: replay, Ordered: s.service.Ordered,
 		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true, NoBubbles: true,
 		Parallel: s.profile.instances, Admit: s.admit, ProcessWide: s.allowProcessWide,
-		MaxFailures: 1, Counts: func(f searchreport.Finding) bool { return problemOfFinding(f).Kind.IsConclusive() },
+		MaxFailures: 1, Counts: endsSearch,
 		OutageLimit: max(briefOutage, 3*s.profile.commitLag),
 		RunTimeout:  time.Hour, // each wait has its own limit
 	}
@@ -83,6 +83,12 @@ func (s *suite) wantsFault(f schedule.Fault) bool {
 		return f.Step.API == fakekafka.External
 	}
 	return true
+}
+
+// endsSearch reports whether a finding is a missing or wrong result.
+func endsSearch(f searchreport.Finding) bool {
+	kind := problemOfFinding(f).Kind
+	return kind.IsConclusive() || kind == verdict.Stuck
 }
 
 // quiet hides the progress of the search, which would show each problem before its report.
@@ -191,7 +197,7 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 		p.Replay = append(p.Replay, line.Label("replay")+": "+line.Text)
 	}
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
-	p.Timeline = steps[:min(len(steps), report.TimelineRows+rowsBeforeFault)]
+	p.Timeline = steps[:min(len(steps), report.TimelineRows+2)]
 	p.Log = f.Log[min(f.Focus.Log+1, len(f.Log)):] // the lines after the mark of the fault
 	return p
 }

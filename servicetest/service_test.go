@@ -40,7 +40,9 @@ func TestInvalidService(t *testing.T) {
 		"topic in must be empty": func(s *Service) {
 			s.Reset = func(_ testing.TB, k *fakekafka.Cluster) { k.Topic("in").Produce(fakekafka.V("old")) }
 		},
-		"Start must return": func(*Service) {},
+		`unknown subtest "Outage"; the subtests are Backlog, Trickle,`: func(s *Service) { s.Skip = []string{"Acks", "Outage"} },
+		"Setup has changed Service.Strict":                             inSetup(func(s *Service) { s.Strict = true }),
+		"Start must return":                                            func(*Service) {},
 
 		"after Service.Setup: Service.Start is nil": inSetup(func(s *Service) { s.Start = nil }),
 		"after Service.Setup: Service.Out and":      inSetup(func(s *Service) { s.Output = nil }),

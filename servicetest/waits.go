@@ -129,7 +129,11 @@ func (b *testbed) await(done func() bool) {
 	if f.Kind == verdict.Uncommitted {
 		b.checker.IgnoreCommits() // each later wait would fail in the same way
 	}
-	b.reportWait(b.evidence().Describe(f), f.Input, diagnose.Wait{For: diagnose.Commits, Size: 1}, why)
+	w := diagnose.Wait{For: diagnose.Commits, Size: 1}
+	if f.Kind == verdict.Lost && len(b.g.Skipped()) > 0 { // only a wait for records explains a skip behind a commit
+		w.For, w.Topic = diagnose.Records, b.service.Out
+	}
+	b.reportWait(b.evidence().Describe(f), f.Input, w, why)
 }
 
 // awaitFetch waits for the first fetch. Some input must be unfinished.

@@ -8,14 +8,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
@@ -32,22 +35,31 @@ type relay struct {
 	session            time.Duration
 	standalone         bool // it commits without joining the group
 	adapter            bool
+	isStrict           bool  // it has what Service.Strict needs
+	exitsAtLostWrite   bool  // without an error
 	minBytes           int32 // of a fetch, which then waits 2 s
 	hasInvalid         bool  // it parks each input that ends in 7
 
 	// The bugs.
-	maxBatch         int  // it drops the rest of a poll
-	sleepsWhenIdle   bool // it stops polling after a pause in the input
-	leavesAtRevoke   bool
-	returnsEvery     time.Duration // after such a leave, it waits for a multiple of this time
-	neverLeaves      bool
-	stopsWhenLost    bool
-	stopsAtError     bool
-	ignoresRejection bool
-	commitsOneShort  bool
-	writesTwice      bool
-	failsAtShutdown  bool
-	parksOnlyAtFirst bool // after a restart, it drops invalid input
+	maxBatch          int  // it drops the rest of a poll
+	sleepsWhenIdle    bool // it stops polling after a pause in the input
+	leavesAtRevoke    bool
+	returnsEvery      time.Duration // after such a leave, it waits for a multiple of this time
+	neverLeaves       bool
+	stopsWhenLost     bool
+	stopsAtError      bool
+	ignoresRejection  bool
+	commitsOneShort   bool
+	dropsLostWrite    bool // but it handles a rejection
+	failsAtTombstone  bool
+	panicsAtTombstone bool // on a goroutine of its own
+	waitsAtGap        bool // for the missing offset
+	skipsFinalCommit  bool
+	ignoresStatus     bool // it drops an input if its HTTP call gets an error status
+	changesKeys       bool // so that no two outputs have the same
+	writesTwice       bool
+	failsAtShutdown   bool
+	parksOnlyAtFirst  bool // after a restart, it drops invalid input
 }
 
 func (r relay) service() servicetest.Service {
@@ -108,6 +120,9 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.latest, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 	add(r.session > 0, kgo.SessionTimeout(r.session), kgo.HeartbeatInterval(time.Second))
 	add(r.minBytes > 0, kgo.FetchMinBytes(r.minBytes), kgo.FetchMaxWait(2*time.Second))
+	add(r.isStrict, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	add(r.dropsLostWrite || r.exitsAtLostWrite, kgo.DisableIdempotentWrite(), kgo.RecordRetries(1))
+	add(r.skipsFinalCommit, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) {}))
 	add(r.static, kgo.InstanceID(p.Name()))
 	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
@@ -128,6 +143,15 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 	if !r.neverLeaves {
 		defer cl.Close()
 	}
+	if r.isStrict { // only Close ends a write in an outage
+		closing := time.AfterFunc(time.Hour, func() {
+			_ = cl.LeaveGroupContext(ctx) // it has ended, so Close does not wait for the leave
+			cl.Close()
+		})
+		defer closing.Stop()
+		defer context.AfterFunc(ctx, func() { closing.Reset(5 * time.Second) })()
+	}
+	next := map[int32]int64{}
 	for polls := 0; ; polls++ {
 		began := time.Now()
 		fetches := cl.PollFetches(ctx)
@@ -141,7 +165,18 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 			return nil
 		}
 		records := fetches.Records()
-		if err := r.write(p, cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
+		for _, in := range records {
+			if r.waitsAtGap && in.Offset != next[in.Partition] {
+				<-ctx.Done()
+				return nil
+			}
+			next[in.Partition] = in.Offset + 1
+		}
+		err := r.write(p, cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))])
+		if r.exitsAtLostWrite && err != nil {
+			return nil
+		}
+		if err != nil {
 			return err
 		}
 		if r.commitsOneShort {
@@ -170,7 +205,16 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 	for _, in := range records {
 		pause(ctx, r.perRecord)
 		output := kgo.Record{Topic: "out", Key: in.Key, Value: fmt.Appendf(nil, `{"n":%s,"at":%q}`, in.Value, time.Now())}
+		if r.changesKeys {
+			output.Key = in.Value
+		}
 		switch isInvalid := r.hasInvalid && bytes.HasSuffix(in.Value, []byte("7")); {
+		case in.Value == nil && r.failsAtTombstone:
+			return errors.New("no value")
+		case in.Value == nil && r.panicsAtTombstone:
+			go panic("no value")
+		case r.ignoresStatus && !lookUp(p):
+			continue
 		case isInvalid && r.parksOnlyAtFirst && p.Incarnation() > 1:
 			continue
 		case isInvalid:
@@ -186,9 +230,28 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 			letter := fmt.Appendf(nil, `{"error":%q,"record":%s}`, err, result.Record.Value)
 			err = cl.ProduceSync(ctx, &kgo.Record{Topic: "dead", Value: letter}).FirstErr()
 		}
-		if err != nil && !r.ignoresRejection {
+		isIgnored := r.ignoresRejection || (r.dropsLostWrite && !errors.As(err, new(*kerr.Error)))
+		if err != nil && !isIgnored {
 			return err
 		}
 	}
 	return nil
+}
+
+type respondsOK struct{}
+
+func (respondsOK) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
+}
+
+// lookUp calls an HTTP API until it gets a response, and reports whether its status is 200.
+func lookUp(p *fakekafka.Process) bool {
+	client := &http.Client{Transport: external.RoundTripper(p, "api", respondsOK{})}
+	for ; p.Context().Err() == nil; pause(p.Context(), 100*time.Millisecond) {
+		if resp, err := client.Get("http://api.invalid/"); err == nil {
+			defer resp.Body.Close()
+			return resp.StatusCode == http.StatusOK
+		}
+	}
+	return true
 }

@@ -64,6 +64,8 @@ func callsSetenv(t *testing.T, s *servicetest.Service) {
 	t.Cleanup(func() { assert.Empty(t, os.Getenv("RELAY_LEVEL")) })
 }
 
+func strict(_ *testing.T, s *servicetest.Service) { s.Strict = true }
+
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}},
 	{name: "slower than the default limit", relay: relay{commitDelay: 13 * time.Second}, only: "none", change: func(_ *testing.T, s *servicetest.Service) {
@@ -120,17 +122,26 @@ var runs = []run{
 	{name: "waits for its minimum bytes", relay: relay{minBytes: 1 << 20}, only: "Faults",
 		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes`}},
 	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
+	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true},
+		change: func(t *testing.T, s *servicetest.Service) {
+			s.Strict = true
+			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
+		}, want: []string{`PASS: TestWholeService/LongOutage`}},
+	{name: "accepted risks", relay: relay{autoCommits: true, latest: true}, only: "Acks|NewGroup|CleanStop", skips: 2,
+		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.Skip = true, []string{"Acks", "NewGroup"} }},
+	{name: "exits at a lost write", relay: relay{exitsAtLostWrite: true}, only: "BrokenWrites"},
+	{name: "an HTTP status needs Strict", relay: relay{ignoresStatus: true}, only: "Faults"},
 
-	{name: "Setenv under a parallel test", fails: true, skips: 7, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
+	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
 		callsSetenv(t, s)
 		t.Parallel()
 	}},
-	{name: "wrong first record", fails: true, skips: 7, want: []string{`\$\.n: want 7, got 0`},
+	{name: "wrong first record", fails: true, skips: 8, want: []string{`\$\.n: want 7, got 0`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			output := s.Output
 			s.Output = func(i int) []fakekafka.Record { return output(i + 7) }
 		}},
-	{name: "equal outputs", fails: true, want: []string{`outputs of inputs 0 and 1 cannot be told apart`}, skips: 7,
+	{name: "equal outputs", fails: true, want: []string{`outputs of inputs 0 and 1 cannot be told apart`}, skips: 8,
 		change: func(_ *testing.T, s *servicetest.Service) {
 			s.Output = func(int) []fakekafka.Record { return []fakekafka.Record{fakekafka.AnyRecord()} }
 		}},
@@ -151,6 +162,26 @@ var runs = []run{
 		want: []string{anInput + `has no dead letter`}},
 	{name: "one bug in every subtest", relay: relay{writesTwice: true}, change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true },
 		fails: true, want: []string{`1 problem, in the probe, .*Backlog`, `FAIL: TestWholeService/Faults`}},
+	{name: "drops a lost write", relay: relay{dropsLostWrite: true}, only: "BrokenWrites", fails: true,
+		want: []string{anInput + `has no output; instance "a" committed past it`, `event: .*write had lost its connection`}},
+
+	// These need Strict.
+	{name: "ignores a status", relay: relay{ignoresStatus: true}, change: strict, only: "Faults", fails: true,
+		want: []string{anInput + `has no output`, `event: a received 503`}},
+	{name: "fails at a tombstone", relay: relay{failsAtTombstone: true}, change: strict, only: "OddInput", fails: true,
+		want: []string{`process "a": no value\n.*event: a record with a null value \(a tombstone\) had arrived: "key-\d"=null`}},
+	{name: "reads aborted input", change: strict, only: "AbortedInput", fails: true, want: []string{`although its transaction was aborted`}},
+	{name: "waits at a gap", relay: relay{isStrict: true, waitsAtGap: true}, only: "AbortedInput", fails: true, want: []string{`event: .*gaps from compaction`},
+		change: func(_ *testing.T, s *servicetest.Service) {
+			s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(5*time.Second))
+		}},
+	{name: "skips early input", relay: relay{latest: true, extraMembers: 1}, change: strict, only: "NewGroup", fails: true,
+		want: []string{`input 0 .* has no output`, `auto.offset.reset=earliest`}},
+	{name: "repeats after a stop", relay: relay{autoCommits: true, skipsFinalCommit: true}, change: strict, only: "CleanStop", fails: true,
+		want: []string{`has a duplicate output, although its instance had finished it before a clean stop`}},
+	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`}},
+	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1`}},
+	{name: "compares no order", relay: relay{changesKeys: true}, change: strict, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
 
 	// A failure that loses nothing hides no loss.
 	{name: "a loss and a missing leave", relay: relay{ignoresRejection: true, neverLeaves: true}, change: inTurn, only: "RollingRestart|Faults",
@@ -169,7 +200,8 @@ const runVariable = "WHOLESERVICE_RUN"
 
 func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
-		r := runs[slices.IndexFunc(runs, func(r run) bool { return r.name == name })]
+		all := append(runs, panics)
+		r := all[slices.IndexFunc(all, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
 		if r.change != nil {
 			r.change(t, &s)
@@ -184,13 +216,24 @@ func TestWholeService(t *testing.T) {
 	for _, r := range runs {
 		wg.Go(func() { t.Run(r.name, r.check) })
 	}
+	t.Run(panics.name, func(t *testing.T) { // without -v, a panic discards the log
+		out, err := panics.command(t).CombinedOutput()
+		require.Error(t, err)
+		require.Regexp(t, `OddInput was a record with a null value \(a tombstone\): "key-\d"=null`, string(out))
+	})
 	wg.Wait()
 }
 
-func (r run) check(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")
+var panics = run{name: "panics at a tombstone", relay: relay{panicsAtTombstone: true}, change: strict, only: "OddInput"}
+
+func (r run) command(t *testing.T, flags ...string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")...)
 	cmd.Env = append(os.Environ(), runVariable+"="+r.name)
-	output, err := cmd.CombinedOutput()
+	return cmd
+}
+
+func (r run) check(t *testing.T) {
+	output, err := r.command(t, "-test.v").CombinedOutput()
 	out := string(output)
 	t.Log(out)
 	require.Equal(t, r.fails, err != nil, "whether it fails")

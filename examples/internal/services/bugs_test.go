@@ -20,13 +20,13 @@ import (
 type bug struct {
 	Name, Replace, With string
 	Want                string // a regular expression for the output
-	Risk                bool   // servicetest does not provoke it, and only logs it
+	Survives            bool   // docs/reference/servicetest.md lists its kind under "What it cannot find"
 }
 
 // TestBugs puts each bug into its service, whose test must then fail. It needs POSTGRES_URL.
 func TestBugs(t *testing.T) {
 	var building sync.Mutex // a build would slow the other tests down
-	for _, service := range []string{"ledger", "batcher", "transactor"} {
+	for _, service := range []string{"ledger", "batcher", "transactor", "enricher", "archiver"} {
 		text, err := os.ReadFile(filepath.Join(service, "testdata", "bugs.json"))
 		require.NoError(t, err)
 		var bugs []bug
@@ -41,7 +41,7 @@ func TestBugs(t *testing.T) {
 				}()
 				out, err := exec.Command(binary, "-test.v", "-test.timeout=10m").CombinedOutput()
 				t.Logf("%s", out)
-				require.Equal(t, b.Risk, err == nil, "whether the bug survives")
+				require.Equal(t, b.Survives, err == nil, "whether the bug survives")
 				require.True(t, regexp.MustCompile(b.Want).Match(out), "the output does not match %q", b.Want)
 			})
 		}

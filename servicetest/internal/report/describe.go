@@ -114,6 +114,9 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	case !f.Input.HasResult():
 		p.Facts = append(p.Facts, "it is filtered or invalid, so it needs only a commit")
 	}
+	if f.Other != nil {
+		p.Facts = append(p.Facts, fmt.Sprintf("the earlier %s is not committed either, and is filtered or invalid: %s", e.name(f.Other), f.Other.Record))
+	}
 	if p.Symptom.Missing {
 		p.Facts = append(p.Facts, e.elsewhere(u)...)
 	}

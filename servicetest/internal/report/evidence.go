@@ -116,6 +116,9 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		p.Facts = append(p.Facts, e.repeatedJoins(event.At, about)...)
 	}
 
+	if p.Kind == verdict.Reordered { // the timeline has no writes
+		return
+	}
 	// The timeline shows the event among the group's own.
 	at := slices.IndexFunc(e.Events, func(other model.Event) bool { return other.At.After(event.At) })
 	if at < 0 {

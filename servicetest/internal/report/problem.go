@@ -58,12 +58,12 @@ func (p *Problem) LeadWithExit(instance string) {
 
 // The lines of a problem.
 const (
-	maxFacts      = 12
+	maxFacts      = 11
 	maxBriefFacts = 4
 	// LogLines is the number of lines of Problem.Log that are shown.
 	LogLines = 4
 	// TimelineRows is the number of rows in Problem.Timeline.
-	TimelineRows = 9
+	TimelineRows = 8
 )
 
 // text returns the problem with its most important facts. If isFull is set, it adds the other facts,

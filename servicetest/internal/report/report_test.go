@@ -144,7 +144,7 @@ func TestEachRule(t *testing.T) {
 	e.OtherTopics = []string{"retries"}
 	text := ""
 	for _, f := range []verdict.Finding{
-		{Rule: verdict.NoOutput, Input: input(105), Wanted: wanted, Unfinished: unfinished},
+		{Rule: verdict.NoOutput, Input: input(105), Other: input(104), Wanted: wanted, Unfinished: unfinished},
 		{Rule: verdict.NoOutput, Input: input(101), Wanted: wanted, Unfinished: parked},
 		{Rule: verdict.NoEffect, Input: input(1), Unfinished: removed},
 		{Rule: verdict.NoLetter, Input: input(50), Unfinished: lost().Unfinished},

@@ -2,6 +2,8 @@ package traffic
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -56,4 +58,90 @@ func TestObserverQueriesNoInputBehindOneThatBlocks(t *testing.T) {
 	require.Len(t, o.Read(inputs, []bool{true, true}).Stored, 1)
 	require.Len(t, o.Read(inputs, []bool{false, true}).Stored, 2)
 	require.Len(t, o.Read(inputs, nil).Stored, 2)
+}
+
+func TestVariants(t *testing.T) {
+	valid := fk.KV("k", `{"id":"x","lines":[{"n":12345678901234567890}]}`).With("h", "v")
+	large := letters(3)
+	got := map[string]string{}
+	for _, v := range variantsOf(valid, 3, false) {
+		r := valid
+		v.apply(&r)
+		got[v.name] = fmt.Sprintf("%s %d %v %s", r.Key, len(r.Headers), r.Value == nil, r.Value)
+	}
+	const usual, lines = "k 1 false ", `"lines":[{"n":12345678901234567890}]`
+	require.Equal(t, map[string]string{
+		"a null value (a tombstone)":              "k 1 true ",
+		"an empty value":                          usual,
+		"only the first half of its value":        usual + `{"id":"x","lines":[{"n"`,
+		"a value that is not UTF-8":               usual + strings.Repeat("\xff", 8),
+		"the JSON value null":                     usual + "null",
+		"no key":                                  ` 1 false {"id":"x",` + lines + "}",
+		"no headers":                              `k 0 false {"id":"x",` + lines + "}",
+		"a very large value, in an unknown field": usual + `{"id":"x",` + lines + `,"padding":"` + large + `"}`,
+		`no field "id"`:                           usual + "{" + lines + "}",
+		`null in the field "id"`:                  usual + `{"id":null,` + lines + "}",
+		`another type in the field "id"`:          usual + `{"id":7,` + lines + "}",
+		`a NUL character in the field "id"`:       usual + `{"id":"x\u0000",` + lines + "}",
+		`a very large value in the field "id"`:    usual + `{"id":"x` + large + `",` + lines + "}",
+		`no field "lines"`:                        usual + `{"id":"x"}`,
+		`null in the field "lines"`:               usual + `{"id":"x","lines":null}`,
+		`another type in the field "lines"`:       usual + `{"id":"x","lines":"text"}`,
+		`no field "lines.n"`:                      usual + `{"id":"x","lines":[{}]}`,
+		`null in the field "lines.n"`:             usual + `{"id":"x","lines":[{"n":null}]}`,
+		`another type in the field "lines.n"`:     usual + `{"id":"x","lines":[{"n":"text"}]}`,
+	}, got)
+}
+
+func TestEachVariantPrecedesAValidInputAndFitsItsTopics(t *testing.T) {
+	const limit = 10_000
+	k := fk.Start(t, fk.Topic("in", 3), fk.Topic("dead", 1))
+	k.Topic("in").SetConfig("cleanup.policy", "compact") // it rejects a record without a key
+	k.Topic("dead").SetConfig("max.message.bytes", fmt.Sprint(limit))
+	var sent []verdict.Input
+	s := NewSender(t, k, "in", Source{
+		Input:  func(i int) fk.Record { return fk.KV(fmt.Sprint(i), fmt.Sprintf(`{"field %d":"x"}`, i)) },
+		Stored: func(i int) (int, int) { return 0, i % 2 },
+	}, func(in verdict.Input) { sent = append(sent, in) })
+	for s.SendVariant([]string{"dead"}, func(string, fk.Record) {}) {
+	}
+	require.Len(t, sent, 2*maxVariants, "each input has a new field")
+	largest := 0
+	for pair := range slices.Chunk(sent, 2) {
+		odd, valid := pair[0], pair[1]
+		require.True(t, odd.Optional && !valid.Optional && valid.HasResult())
+		require.Equal(t, verdict.Place{Partition: odd.Record.Partition, Offset: odd.Record.Offset + 1}, valid.Place())
+		largest = max(largest, len(odd.Record.Value))
+	}
+	require.True(t, largest > limit/3 && largest < limit/2, largest)
+}
+
+func TestCompactedInputHasGaps(t *testing.T) {
+	k := fk.Start(t, fk.Topic("in", 1))
+	var offsets []int64
+	s := NewSender(t, k, "in", Source{Input: func(i int) fk.Record { return fk.KV(fmt.Sprint(i%2), "") }},
+		func(in verdict.Input) { offsets = append(offsets, in.Record.Offset) })
+	require.Equal(t, 2, s.SendCompacted(10), "the third input repeats a key")
+	s.SendInTransactions(1, true)
+	s.SendInTransactions(1, false)
+	s.Send(1)
+	require.Equal(t, []int64{3, 7, 8, 10, 12}, offsets)
+	var visible []int64
+	for _, r := range k.Topic("in").ReadCommitted().Records() {
+		visible = append(visible, r.Offset)
+	}
+	require.Equal(t, []int64{3, 7, 8, 12}, visible)
+	info, err := k.Topic("in").Describe()
+	require.NoError(t, err)
+	require.Empty(t, info.Configs)
+}
+
+func TestRepeatedKey(t *testing.T) {
+	var numbers []int
+	s := NewSender(t, fk.Start(t, fk.Topic("in", 1)), "in", Source{
+		Input:  func(i int) fk.Record { return fk.KV(fmt.Sprint(i%100), "") },
+		Output: func(i int) []fk.Record { return slices.Repeat([]fk.Record{fk.V("")}, min(i, 1)) },
+	}, func(in verdict.Input) { numbers = append(numbers, in.Number) })
+	require.True(t, s.SendRepeatedKey())
+	require.Equal(t, []int{1, 101}, numbers)
 }

@@ -9,7 +9,7 @@ import (
 // This file sends the input that needs more than Service.Input: variants, transactions and gaps.
 
 // maxVariants bounds the variants of inputs that all have different fields.
-const maxVariants = 100
+const maxVariants = 120
 
 // SendVariant sends a variant of the next valid input that it has not sent before, and a valid input
 // behind it. It first passes the variant to sending. It returns false if no variant is left. topics are

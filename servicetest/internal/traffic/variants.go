@@ -59,6 +59,7 @@ func variantsOf(r fakekafka.Record, large int, needsKey bool) (all []variant) {
 		add(true, fmt.Sprintf("no field %q", f.path), edit(f, func(parent map[string]any) { delete(parent, f.key) }))
 		add(f.value != nil, fmt.Sprintf("null in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = nil }))
 		add(true, fmt.Sprintf("another type in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = other }))
+		add(isText, fmt.Sprintf("a NUL character in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + "\x00" }))
 		add(isText, fmt.Sprintf("a very large value in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + letters(large) }))
 	}
 	return all

@@ -26,7 +26,7 @@ import (
 //	store N COUNT           the effects of an input
 //	commit OFFSET
 //	members COUNT EPOCH
-//	disturb, recover, ignore-commits
+//	disturb, recover, ignore-commits, require-early
 //	want KIND RULE N...     a finding about an input, and perhaps another
 //	want-invalid N...
 //	end                     the wait gives up if an input is unfinished; otherwise the checker is closed
@@ -159,6 +159,8 @@ func (p *player) play(line string) {
 		p.c.ForbidParking()
 	case "ignore-commits":
 		p.c.IgnoreCommits()
+	case "require-early":
+		p.c.RequireEarlyInput()
 	case "want-invalid":
 		for i := range 20 {
 			require.Equal(p.t, slices.Contains(p.numbers, i), p.c.Invalid()[i], "input %d", i)

@@ -72,7 +72,8 @@ type Finding struct {
 	Err        error
 }
 
-// Unfinished describes the inputs that lack a result or a commit, and the Input of their finding.
+// Unfinished describes the inputs that lack a result or a commit, and the Input of their finding. If the
+// finding has an Other, that is an earlier input without a result, which may block the partition.
 type Unfinished struct {
 	Numbers []int
 	Sent    int // all inputs

@@ -99,6 +99,12 @@ func (c *Checker) Unfinished(m Mark) Finding {
 		Sent: len(c.inputs), IsCommitted: c.isCommitted(in), IsParked: c.isParked(in),
 		WasRemoved: in.wasRemoved, UnmatchedLetters: c.unmatchedLetters,
 	}}
+	blocker := slices.IndexFunc(open, func(other *input) bool {
+		return other.index < in.index && other.Record.Partition == in.Record.Partition && !other.HasResult()
+	})
+	if kind == Stuck && blocker >= 0 {
+		f.Other = &open[blocker].Input
+	}
 	for _, in := range open {
 		f.Unfinished.Numbers = append(f.Unfinished.Numbers, in.Number)
 	}
@@ -122,11 +128,7 @@ func (c *Checker) blame(open []*input) (*input, Kind) {
 	if i < 0 {
 		return open[0], Uncommitted
 	}
-	// An earlier input without a result may be the one that blocks the partition.
-	blocker := slices.IndexFunc(open[:i+1], func(in *input) bool {
-		return in.Record.Partition == open[i].Record.Partition && (!in.HasResult() || c.missing(in) > 0)
-	})
-	return open[blocker], Stuck
+	return open[i], Stuck
 }
 
 // Owners returns the client IDs of the members that own the partitions with input.
