@@ -134,7 +134,7 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 		}
 	}
 	var clean *search.CleanError
-	isCut := err != nil || r.Inconclusive
+	isCut := err != nil || (r.Inconclusive && !slices.ContainsFunc(r.Failures, endsSearch))
 	switch {
 	case errors.As(err, &clean):
 		o.problems = append(o.problems, problemOfFinding(clean.Finding))
@@ -169,7 +169,7 @@ func (f *faultSearch) coverage(r *searchreport.Report) string {
 		lines = append(lines, fmt.Sprintf("not covered on Windows: %s with a graceful stop", textfmt.Count(len(r.Killed), "schedule")))
 	}
 	if len(r.Flaky) > 0 {
-		lines = append(lines, fmt.Sprintf("flaky: the service stalled in %s, and in no replay: %s", textfmt.Count(len(r.Flaky), "run"), r.Flaky[0].Message))
+		lines = append(lines, fmt.Sprintf("flaky: the service stalled in %s, and in no replay: %s", textfmt.Count(len(r.Flaky), "run"), problemOfFinding(r.Flaky[0]).Headline))
 	}
 	for _, text := range r.Uncovered {
 		lines = append(lines, "not covered: "+text)
@@ -190,9 +190,14 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 	if cause := f.Diagnosis(); cause != "" {
 		p.Cause = cause
 	}
+	var first []string
 	if !f.Confirmed {
-		p.Facts = slices.Insert(slices.Clone(p.Facts), 0, "not confirmed: "+f.Doubt())
+		first = append(first, "not confirmed: "+f.Doubt())
 	}
+	if len(f.Others) > 0 {
+		first = append(first, fmt.Sprintf("another cause: %s (%s)", f.Others[0].Diagnosis(), f.Others[0].Schedule))
+	}
+	p.Facts = slices.Concat(first, p.Facts)
 	for _, line := range f.Replay() {
 		p.Replay = append(p.Replay, line.Label("replay")+": "+line.Text)
 	}

@@ -88,15 +88,13 @@ func (b *testbed) awaitMembers(firstEpoch int32, names []string) int32 {
 	const spareRebalances, perMember = 10, 4
 	var s fakekafka.GroupState
 	fail := func(why *giveUp, state string) {
-		for _, m := range s.Members {
-			if s.State == groupstate.PreparingRebalance && m.ParkedIn == "" {
-				state += fmt.Sprintf("; the rebalance waits for instance %q to rejoin", display.Bounded(m.ClientID))
-				break
-			}
+		if blocker := blockerOf(s); blocker != "" {
+			state += "; " + blocker
 		}
 		b.failGroup(names, why, "wanted a stable group with %s; after %s, %s",
 			strings.Join(names, " and "), textfmt.Count(int(s.Epoch-firstEpoch), "rebalance"), state)
 	}
+	b.isSettling = true
 	why := b.poll(func() wait.Sample {
 		s = b.g.State()
 		b.maxMembers = max(b.maxMembers, len(s.Members))
@@ -109,7 +107,18 @@ func (b *testbed) awaitMembers(firstEpoch int32, names []string) int32 {
 	if why != nil {
 		fail(why, fmt.Sprintf("it is %s with %s", cmp.Or(s.State, "absent"), textfmt.Count(len(s.Members), "member")))
 	}
+	b.isSettling = false
 	return s.Epoch
+}
+
+// blockerOf names the instance for which a rebalance is waiting, or returns "".
+func blockerOf(s fakekafka.GroupState) string {
+	for _, m := range s.Members {
+		if s.State == groupstate.PreparingRebalance && m.ParkedIn == "" {
+			return fmt.Sprintf("the rebalance waits for instance %q to rejoin", display.Bounded(m.ClientID))
+		}
+	}
+	return ""
 }
 
 // requireRejoins fails instances that leave the group at every rebalance. Each return starts the next

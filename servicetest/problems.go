@@ -115,5 +115,9 @@ func (b *testbed) noteEnd() {
 		p.Facts = []string{"at that time, " + b.evidence().Describe(oldest).Headline, "input: " + oldest.Input.Record.String()}
 	}
 	b.explain(p, nil)
+	if blocker := blockerOf(b.g.State()); blocker != "" && b.isSettling {
+		_, state := core.Of(b.k).Explain(diagnose.Wait{For: diagnose.Members, Group: b.service.Group}, b.service.In)
+		p.Facts = slices.Concat([]string{blocker}, p.Facts, state)
+	}
 	b.circumstances = p
 }

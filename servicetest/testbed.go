@@ -39,6 +39,7 @@ type testbed struct {
 	checks     checks
 	maxMembers int  // that the group has had
 	window     int  // waits send more input while fewer than this many results are missing
+	isSettling bool // it is waiting for a stable group
 	isStopping bool // the workload has ended
 
 	// A workload may change these rules.

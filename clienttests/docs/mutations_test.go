@@ -222,7 +222,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "blocks rebalances", subtest: "ScaleOut",
-		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|waits for instance "a" to rejoin)`,
+		want: `did not join again within the rebalance timeout|waits for instance "a" to rejoin`,
 		cells: map[string]cell{
 			franzGo: replace(franzNext, "").inEveryRun(),
 			// The handler waits for the shutdown instead of the end of its session.
@@ -264,7 +264,9 @@ func (g guide) mutants(t *testing.T, all bool) (programs []program) {
 			require.NoError(t, err, "%s with %s", m.name, client)
 			if all || c.always {
 				bug := breakage{name: m.name + "/" + client, want: m.want}
-				programs = append(programs, program{mutant, m.subtest, run{breakage: bug, block: g.tests[test]}})
+				lenient := g.tests[test]
+				lenient.code = strings.Replace(lenient.code, " Strict: true,", "", 1)
+				programs = append(programs, program{mutant, m.subtest, run{breakage: bug, block: lenient}})
 			}
 		}
 	}
@@ -285,8 +287,8 @@ func TestMutationsFitTheServices(t *testing.T) {
 	require.ErrorContains(t, err, "times, want 1")
 }
 
-// TestMutations puts each bug into each service. The test that the matrix names runs as written,
-// with its own WaitLimit, and must fail with the cause. TestServices shows that it passes without the bug.
+// TestMutations puts each bug into each service. The test that the matrix names runs with its own
+// WaitLimit but without Strict, and must fail with the cause. TestServices shows that it passes without the bug.
 func TestMutations(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -203,17 +203,17 @@ func (t *runTB) Log(args ...any) {
 func (t *runTB) echoing() io.Writer {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.failures) > 0 {
+	if len(t.failures) > 0 || t.skipped {
 		return nil
 	}
 	return t.echo
 }
 
-// withLog changes the log, which ends at the first failure.
+// withLog changes the log, which ends at the first failure or at a skip.
 func (t *runTB) withLog(change func(*runLog)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.failures) == 0 {
+	if len(t.failures) == 0 && !t.skipped {
 		change(&t.log)
 	}
 }

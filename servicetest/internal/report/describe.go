@@ -115,7 +115,11 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 		p.Facts = append(p.Facts, "it is filtered or invalid, so it needs only a commit")
 	}
 	if f.Other != nil {
-		p.Facts = append(p.Facts, fmt.Sprintf("the earlier %s is not committed either, and is filtered or invalid: %s", e.name(f.Other), f.Other.Record))
+		state := "is filtered or invalid"
+		if f.Other.HasResult() {
+			state = "already has its result"
+		}
+		p.Facts = append(p.Facts, fmt.Sprintf("the earlier %s is not committed either, and %s: %s", e.name(f.Other), state, f.Other.Record))
 	}
 	if p.Symptom.Missing {
 		p.Facts = append(p.Facts, e.elsewhere(u)...)

@@ -112,6 +112,9 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		event = notes[len(notes)-1]
 	}
 	p.Event = event.Text
+	if p.Kind == verdict.Other { // the error of an instance may follow from an earlier problem of its group
+		p.Facts = append(e.expiry(event.At), p.Facts...)
+	}
 	if p.Kind == verdict.Stuck || p.Kind == verdict.Unstable || p.Kind == verdict.Uncommitted {
 		p.Facts = append(p.Facts, e.repeatedJoins(event.At, about)...)
 	}
@@ -132,6 +135,16 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		focus = commit
 	}
 	p.Timeline = timeline.Excerpt(events, e.Numbers, e.Start, []int{focus, at}, TimelineRows)
+}
+
+// expiry describes the first member that has expired since a time, if any.
+func (e *Evidence) expiry(since time.Time) []string {
+	for _, event := range e.Events {
+		if event.Kind == model.EventExpired && !event.At.Before(since) {
+			return []string{fmt.Sprintf("at %s, a member of %s had expired: %s", e.timeOf(event.At), instance(event.ClientID), display.OneLine(event.Cause))}
+		}
+	}
+	return nil
 }
 
 // repeatedJoins shows what the instance that keeps joining had fetched each time. If that is always the same

@@ -31,8 +31,8 @@ type Problem struct {
 	Whole    string   // the whole timeline
 }
 
-// Error returns the headline. A search groups failures by it, without its names and numbers.
-func (p *Problem) Error() string { return p.Headline }
+// Error returns only the kind. A search groups failures by their text, and must group them as a Report does.
+func (p *Problem) Error() string { return p.Kind.String() }
 
 // SetMessage takes the headline and the first facts from a failure that the cluster or the user has worded.
 func (p *Problem) SetMessage(text string) {
@@ -106,4 +106,10 @@ func section(label string, lines []string) (section []string) {
 	return section
 }
 
-func first(lines []string, n int) []string { return lines[:min(len(lines), n)] }
+// first returns up to n lines. It leaves no heading without its lines.
+func first(lines []string, n int) []string {
+	if len(lines) > n && strings.HasSuffix(lines[n-1], ":") {
+		n--
+	}
+	return lines[:min(len(lines), n)]
+}

@@ -174,3 +174,12 @@ func TestLongMessageKeepsItsStartAndEnd(t *testing.T) {
 	require.Equal(t, "exit status 1", p.Headline)
 	require.Equal(t, []string{"first", "noise", "noise", "noise", "noise", "… 493 lines", "noise", "noise", "noise", "last"}, p.Facts)
 }
+
+func TestErrorOfAnInstanceFollowsAnExpiry(t *testing.T) {
+	e := deployment()
+	e.add(4000, model.EventExpired, "b", "before the event")
+	e.add(9000, model.EventExpired, "a", "it did not join again")
+	p := &Problem{Kind: verdict.Other}
+	e.Explain(p, nil)
+	require.Equal(t, []string{`at +9.000s, a member of instance "a" had expired: it did not join again`}, p.Facts)
+}

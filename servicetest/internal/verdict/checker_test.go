@@ -52,18 +52,12 @@ func TestCases(t *testing.T) {
 	}
 }
 
-var (
-	kindNames = map[Kind]string{
-		Lost: "Lost", Wrong: "Wrong", Misuse: "Misuse", Stuck: "Stuck", Reordered: "Reordered", Duplicate: "Duplicate",
-		BadCommit: "BadCommit", Uncommitted: "Uncommitted",
-	}
-	ruleNames = map[Rule]string{
-		NoOutput: "NoOutput", NoEffect: "NoEffect", NoLetter: "NoLetter", NoCommit: "NoCommit", UnknownOutput: "UnknownOutput",
-		UnwantedEffect: "UnwantedEffect", HandledAborted: "HandledAborted", DuplicateOutput: "DuplicateOutput",
-		DuplicateEffect: "DuplicateEffect", DuplicateLetter: "DuplicateLetter", OutOfOrder: "OutOfOrder", SplitKey: "SplitKey",
-		CommitBeyondEnd: "CommitBeyondEnd", CommitMovedBack: "CommitMovedBack", SameMatchers: "SameMatchers",
-	}
-)
+var ruleNames = map[Rule]string{
+	NoOutput: "NoOutput", NoEffect: "NoEffect", NoLetter: "NoLetter", NoCommit: "NoCommit", UnknownOutput: "UnknownOutput",
+	UnwantedEffect: "UnwantedEffect", HandledAborted: "HandledAborted", DuplicateOutput: "DuplicateOutput",
+	DuplicateEffect: "DuplicateEffect", DuplicateLetter: "DuplicateLetter", OutOfOrder: "OutOfOrder", SplitKey: "SplitKey",
+	CommitBeyondEnd: "CommitBeyondEnd", CommitMovedBack: "CommitMovedBack", SameMatchers: "SameMatchers",
+}
 
 type player struct {
 	t        *testing.T
@@ -97,7 +91,7 @@ func (p *player) number(name string) int {
 
 func (p *player) add(findings ...Finding) {
 	for _, f := range findings {
-		text := kindNames[f.Kind] + " " + ruleNames[f.Rule]
+		text := f.Kind.String() + " " + ruleNames[f.Rule]
 		for _, in := range []*Input{f.Input, f.Other} {
 			if in != nil && f.Rule != UnknownOutput {
 				text += fmt.Sprint(" ", in.Number)

@@ -24,6 +24,13 @@ const (
 	OutOfTime               // the deadline of go test has come
 )
 
+var kindNames = [...]string{
+	"Lost", "Wrong", "Misuse", "Stuck", "Exited", "Other", "Unstable", "Reordered", "Duplicate", "BadCommit", "Uncommitted",
+	"NotLeft", "SlowStop", "Risk", "OutOfTime",
+}
+
+func (k Kind) String() string { return kindNames[k] }
+
 // IsConclusive reports whether a failure of this kind makes it useless to look for a loss.
 func (k Kind) IsConclusive() bool { return k <= Misuse || k == OutOfTime }
 
@@ -73,7 +80,7 @@ type Finding struct {
 }
 
 // Unfinished describes the inputs that lack a result or a commit, and the Input of their finding. If the
-// finding has an Other, that is an earlier input without a result, which may block the partition.
+// finding has an Other, that is an earlier input that lacks only its commit. It may block the partition.
 type Unfinished struct {
 	Numbers []int
 	Sent    int // all inputs

@@ -99,11 +99,9 @@ func (c *Checker) Unfinished(m Mark) Finding {
 		Sent: len(c.inputs), IsCommitted: c.isCommitted(in), IsParked: c.isParked(in),
 		WasRemoved: in.wasRemoved, UnmatchedLetters: c.unmatchedLetters,
 	}}
-	blocker := slices.IndexFunc(open, func(other *input) bool {
-		return other.index < in.index && other.Record.Partition == in.Record.Partition && !other.HasResult()
-	})
-	if kind == Stuck && blocker >= 0 {
-		f.Other = &open[blocker].Input
+	oldest := open[slices.IndexFunc(open, func(other *input) bool { return other.Record.Partition == in.Record.Partition })]
+	if kind == Stuck && oldest != in {
+		f.Other = &oldest.Input
 	}
 	for _, in := range open {
 		f.Unfinished.Numbers = append(f.Unfinished.Numbers, in.Number)

@@ -4,6 +4,7 @@ package enricher
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -29,7 +30,7 @@ func TestCorrectWorkers(t *testing.T) {
 			http.NotFound(w, r)
 			return
 		}
-		fmt.Fprintf(w, `{"tier":%q}`, "tier of "+id)
+		_ = json.NewEncoder(w).Encode(map[string]string{"tier": "tier of " + id})
 	}))
 	defer api.Close()
 	servicetest.Run(t, servicetest.Service{
