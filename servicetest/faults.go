@@ -134,7 +134,7 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 		}
 	}
 	var clean *search.CleanError
-	isCut := err != nil || (r.Inconclusive && !slices.ContainsFunc(r.Failures, endsSearch))
+	isCut := err != nil || (f.lacksRuns(r) && !slices.ContainsFunc(r.Failures, endsSearch))
 	switch {
 	case errors.As(err, &clean):
 		o.problems = append(o.problems, problemOfFinding(clean.Finding))
@@ -158,6 +158,12 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 		t.Log(f.coverage(r))
 	}
 	return o
+}
+
+// lacksRuns reports whether the search has omitted a run that the subtest promises. For the search
+// itself, the status 503 is optional.
+func (f *faultSearch) lacksRuns(r *searchreport.Report) bool {
+	return r.Inconclusive || (f.suite.service.Strict && r.Tiers != nil && r.Tiers[searchreport.Core].Cut > 0)
 }
 
 func (f *faultSearch) coverage(r *searchreport.Report) string {

@@ -22,7 +22,8 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the waits and checks for a testbed's group. An instance may have any number of members.
+// This file has the waits and checks for a testbed's group. An instance may have any number of
+// members.
 
 func (b *testbed) needMembers() {
 	if !b.profile.joins {

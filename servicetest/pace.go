@@ -35,13 +35,15 @@ func (p *profile) inputFor(d time.Duration, minimum, maximum int) int {
 
 func (p *profile) backlog() int { return p.inputFor(2*time.Second, minBacklog, 1200) }
 
-// waitsForBytes reports whether the broker holds each input for seconds, because the fetches ask for more.
+// waitsForBytes reports whether the broker holds each input for seconds, because the fetches ask
+// for more.
 func (p *profile) waitsForBytes() bool {
 	r := p.requests
 	return r.MinBytes > 1 && r.MaxWait >= 2*time.Second && p.latency >= r.MaxWait/2
 }
 
-// A cost is the usual duration of a subtest: a fixed time, and a number of waits for a round of input.
+// A cost is the usual duration of a subtest: a fixed time, and a number of waits for a round of
+// input.
 type cost struct {
 	fixed  time.Duration
 	rounds int
@@ -108,7 +110,8 @@ func (s *suite) explainTime() []string {
 	return lines
 }
 
-// logPace says early why a run will be slow. Without -v, go test would show that only before a failure.
+// logPace says early why a run will be slow. Without -v, go test would show that only before a
+// failure.
 func (s *suite) logPace() {
 	const long = time.Minute
 	switch why := s.whyInTurn(); {

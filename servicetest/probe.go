@@ -48,10 +48,14 @@ func (s *suite) probe() bool {
 		p.measureStart(b)
 		probed = b
 		p.measureCommit(b)
-		stalled = !p.measurePace(b) || !sendInvalid(b, p)
-		if stalled { // a subtest reports that, after the full wait
+		stalled = !p.measurePace(b)
+		if len(b.contract.DeadLetters) > 0 {
+			b.timeouts = p.extend(b.timeouts)
+			sendInvalid(b, p.backlog())
+		} else if stalled { // a subtest reports that, after the full wait
 			b.t.SkipNow()
 		}
+		b.checker.IgnoreCommits() // the end need not wait for a commit timer
 	}}
 	_, cpuBefore := cputime.Used()
 	o := s.onCluster(s.ctx, s.t, first, false)
@@ -68,7 +72,7 @@ func (s *suite) probe() bool {
 		s.t.Skip(strings.Join(o.log, "\n"))
 	case probed == nil:
 		return false
-	case !testing.Verbose(): // a failure must come first
+	case !testing.Verbose() || len(o.problems) > 0: // a failure must come first
 	case stalled:
 		s.t.Log("servicetest: cannot measure the pace of the service, because it stalled after its first record")
 	}
@@ -76,7 +80,8 @@ func (s *suite) probe() bool {
 	return true
 }
 
-// setPace sets the profile and the limits. cpu is the time that the probe's child processes have used.
+// setPace sets the profile and the limits. cpu is the time that the probe's child processes have
+// used.
 func (s *suite) setPace(p profile, cpu time.Duration) {
 	// Too many children that are expensive to start, such as JVMs, would starve each other.
 	const cpuPerCore, maxInstances = 4 * time.Second, 16
@@ -89,8 +94,14 @@ func (s *suite) setPace(p profile, cpu time.Duration) {
 		s.clusters = make(chan struct{}, maxStores)
 	}
 	s.profile = p
-	s.timeouts.Short = max(s.timeouts.Short, 2*(p.latency+time.Duration(p.batch)*p.perRecord), 2*p.commitLag)
-	s.timeouts.Long = max(s.timeouts.Long, s.timeouts.Short) + 2*p.startup
+	s.timeouts = p.extend(s.timeouts)
+}
+
+// extend returns limits that suit the service.
+func (p *profile) extend(t wait.Timeouts) wait.Timeouts {
+	t.Short = max(t.Short, 2*(p.latency+time.Duration(p.batch)*p.perRecord), 2*p.commitLag)
+	t.Long = max(t.Long, t.Short) + 2*p.startup
+	return t
 }
 
 func (p *profile) measureStart(b *testbed) {
@@ -125,8 +136,8 @@ func (p *profile) measureCommit(b *testbed) {
 	p.transactional = b.k.Requests(fakekafka.EndTxn).Count() > 0
 }
 
-// measurePace times growing amounts of input, until the time clearly depends on the amount. It returns
-// false if the service stalls.
+// measurePace times growing amounts of input, until the time clearly depends on the amount. It
+// returns false if the service stalls.
 func (p *profile) measurePace(b *testbed) bool {
 	for _, n := range []int{1, 4, 32} {
 		b.sendOne()
@@ -149,21 +160,17 @@ func (p *profile) measurePace(b *testbed) bool {
 	return true
 }
 
-// sendInvalid sends the input that Backlog gets, to show which of it the service parks. It returns false
-// if the service stalls.
-func sendInvalid(b *testbed, p profile) bool {
-	defer b.checker.IgnoreCommits() // the end of the probe need not wait for a commit timer
-	if len(b.contract.DeadLetters) == 0 {
-		return true
+// sendInvalid sends the first n inputs, as Backlog does, to show which of them the service parks.
+func sendInvalid(b *testbed, n int) {
+	numbers := make([]int, n)
+	for i := range numbers {
+		numbers[i] = i
 	}
-	b.input.SendAllBelow(p.backlog())
-	if !p.awaitBriefly(b, p.backlog()) {
-		return false
-	}
+	b.input.SendUnsent(numbers...)
+	b.awaitResults()
 	if slices.ContainsFunc(b.checker.Inputs(), func(in *verdict.Input) bool { return !in.HasResult() }) {
 		b.awaitDone() // only its commit shows that an input will get no dead letter
 	}
-	return true
 }
 
 // awaitBriefly waits for the results of n inputs, and reports whether they came.

@@ -18,13 +18,14 @@ import (
 //	BrokenWrites    writes lose their connection, while commits work
 //	Faults          a search tries stalls, crashes, rejected writes and failed fetches
 //
-// In each, every input must get its result. Except in BrokenWrites, it must also be committed, and there
-// must be no other output. A duplicate fails the first two subtests, and an error of an instance fails
-// the first four.
+// In each, every input must get its result. Except in BrokenWrites, it must also be committed, and
+// there must be no other output. A duplicate fails the first two subtests, and an error of an
+// instance fails the first four.
 //
-// With Strict, Faults also tries outages, lost responses and the HTTP status 503, and these subtests run:
+// With Strict, Faults also tries outages, lost responses and the HTTP status 503, and these
+// subtests run:
 //
-//	OddInput        a tombstone, a cut value or a missing field must not stop the service
+//	OddInput        a tombstone, a truncated value or a missing field must not stop the service
 //	AbortedInput    it must ignore aborted transactions, and cross gaps in the offsets
 //	NewGroup        it must handle the input that was waiting before its first start
 //	CleanStop       it must repeat nothing after a clean stop
@@ -36,7 +37,7 @@ import (
 // disturbance, it skips the unfinished disturbances. A failure that loses nothing skips no subtest.
 //
 // The subtests run concurrently, on at most four clusters if Setup is set. They run one at a time if
-// Reset or Stored is set outside Setup, or if a function of the Service calls t.Setenv or t.Chdir.
+// Reset or Stored is set outside Setup, or if the first cluster sees a call of t.Setenv or t.Chdir.
 // Run returns when all have ended.
 func Run(t *testing.T, service Service) {
 	t.Helper()

@@ -22,8 +22,8 @@ import (
 )
 
 // Service describes a service that consumes one topic and commits its offsets to a group. It needs
-// Start, Group, In and Input. It also needs Out with Output, or Stored, or both. Setup can provide the
-// functions among these.
+// Start, Group, In and Input. It also needs Out with Output, or Stored, or both. Setup can provide
+// the functions among these.
 //
 // Its functions are called concurrently for different clusters, unless Reset or Stored is set outside
 // Setup. They must report failures to the t that they receive.
@@ -43,8 +43,8 @@ type Service struct {
 
 	// DeadLetter is the topic in which the service parks records, or several topics separated by commas.
 	// After a disturbance, a parked record is not missing. The parked record may be the input, the
-	// output, or a JSON envelope around one of them. If the service parks an invalid input in an
-	// undisturbed run, it must park it in every run.
+	// output, or a JSON envelope around one of them. If the service parks an invalid input among
+	// those that Run sends first, it must park it in every subtest.
 	DeadLetter string
 
 	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat. The
@@ -56,14 +56,14 @@ type Service struct {
 	// invalid input. It must be a pure function of i, and no record may fit two matchers.
 	Output func(i int) []fakekafka.Record
 
-	// Setup, if set, is called for each new cluster before any input or instance. It creates what belongs
-	// to that cluster alone, such as a database, an HTTP server or a schema registry. s is a copy of the
-	// Service, in which Options, Reset and Setup are nil. Setup may set its Start, Stored, Input and Output,
-	// and must change no other field. At most four clusters run at once.
+	// Setup, if set, is called for each new cluster before any input or instance. It creates what
+	// belongs to that cluster alone, such as a database, an HTTP server or a schema registry. s is a
+	// copy of the Service, in which Options, Reset and Setup are nil. Setup may set its Start, Stored,
+	// Input and Output, and must change no other field. At most four clusters run at once.
 	Setup func(t testing.TB, k *fakekafka.Cluster, s *Service)
 
-	// Reset, if set, is called for each new cluster before Setup. It empties a database that all clusters
-	// share, so the subtests run one at a time. Prefer Setup.
+	// Reset, if set, is called for each new cluster before Setup. It empties a database that all
+	// clusters share, so the subtests run one at a time. Prefer Setup.
 	Reset func(t testing.TB, k *fakekafka.Cluster)
 
 	// Stored, if set, returns how many effects of input i the database has, and how many it should
@@ -77,8 +77,8 @@ type Service struct {
 	// ExactlyOnce forbids duplicates even after a disturbance.
 	ExactlyOnce bool
 
-	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also fails
-	// an Ordered that has compared nothing.
+	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also
+	// fails an Ordered that has compared nothing.
 	Strict bool
 
 	// Skip names subtests to leave out, so that the test's code shows each accepted risk.

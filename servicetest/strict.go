@@ -18,7 +18,7 @@ import (
 // This file has the subtests that need Service.Strict, because some services fail them by design.
 
 func oddInput(b *testbed) {
-	b.judgeOnlyLosses()
+	b.checkOnlyLosses()
 	b.startWorking("a")
 	note := exitnote.Start(os.Stderr) // a panic on a goroutine of the service ends the test binary
 	b.t.Cleanup(note.Discard)
@@ -29,7 +29,7 @@ func oddInput(b *testbed) {
 	for b.input.SendVariant(b.written(), sending) {
 		b.awaitResults()
 	}
-	b.judgesEnd = false // a variant may remove the effect of an earlier input
+	b.checksEnd = false // a variant may remove the effect of an earlier input
 }
 
 // written returns the topics to which the service writes.
@@ -118,7 +118,7 @@ func longOutage(b *testbed) {
 	})
 }
 
-// checkAcks judges the writes of the probe.
+// checkAcks checks the writes of the probe.
 func (s *suite) checkAcks(t *testing.T) outcome {
 	switch writes := s.profile.requests; {
 	case s.service.Out == "" && s.service.DeadLetter == "":

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -59,7 +60,8 @@ func subtestNames() (names []string) {
 	return names
 }
 
-// subtests returns those that apply with the service's setting of Strict. It includes the skipped ones.
+// subtests returns those that apply with the service's setting of Strict. It includes the skipped
+// ones.
 func (s *Service) subtests() []subtest {
 	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool { return sub.isStrict && !s.Strict })
 }
@@ -86,17 +88,17 @@ func backlog(b *testbed) {
 // checkRisks logs what can go wrong in production although the test has passed.
 func (b *testbed) checkRisks() {
 	const unordered = "cannot check Service.Ordered, because no two inputs with one key had outputs with one key"
-	judged := b.checker.Summary()
+	counts := b.checker.Summary()
 	if writes := b.observer.Settings(); writes.WeakTopic != "" {
 		b.t.Log("servicetest: risk: " + weakAcks(writes.WeakTopic, writes.WeakAcks))
 	}
-	switch isUnchecked := b.service.Ordered && !judged.ComparedOrder; {
+	switch isUnchecked := b.service.Ordered && !counts.ComparedOrder; {
 	case isUnchecked && b.service.Strict:
 		b.conclude(&report.Problem{Kind: verdict.Risk, Headline: unordered})
 	case isUnchecked:
 		b.t.Log("servicetest: risk: " + unordered)
 	}
-	if len(b.contract.DeadLetters) > 0 && judged.Parked == 0 {
+	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
 		b.t.Log("servicetest: risk: cannot check the dead letters, because none of them names or contains an input")
 	}
 }
@@ -195,8 +197,8 @@ func zombie(b *testbed) {
 
 func brokerRestart(b *testbed) { outage(b, 10*time.Second, func(string) {}) }
 
-// outage has a busy and an idle instance, because it reaches them through different calls. It calls during
-// with the name of the busy one, when it has begun.
+// outage has a busy and an idle instance, because it reaches them through different calls. It calls
+// during with the name of the busy one, when it has begun.
 func outage(b *testbed, length time.Duration, during func(busy string)) {
 	const moment = 2 * time.Second
 	names := []string{"a", "b"}
@@ -227,8 +229,8 @@ func outage(b *testbed, length time.Duration, during func(busy string)) {
 	}
 }
 
-// brokenWrites lets commits pass while writes fail. An outage of the brokers would fail the commit that
-// loses a record too.
+// brokenWrites lets commits pass while writes fail. An outage of the brokers would fail the commit
+// that loses a record too.
 func brokenWrites(b *testbed) {
 	if b.contract.Out == "" && len(b.known.invalid) == 0 {
 		b.t.Skip("the service writes to no topic")
@@ -237,22 +239,38 @@ func brokenWrites(b *testbed) {
 	if b.service.Strict {
 		length = briefOutage
 	}
-	b.judgeOnlyLosses()
+	b.checkOnlyLosses()
 	b.restartsExited = true
 	b.startWorking("a")
 	b.checker.Disturb()
 	writes := func() *fakekafka.FaultRule { return b.k.On(fakekafka.Produce).From("a").Optional() }
-	breakWrites := func(rule *fakekafka.FaultRule, d time.Duration) {
-		b.input.SendToAll(b.profile.inputFor(time.Second, 4, 12))
+	// The input is valid, so that an invalid one is left for the last part.
+	breakWrites := func(d time.Duration, rules ...*fakekafka.FaultRule) {
+		for range b.profile.inputFor(time.Second/4, 1, 3) {
+			b.input.SendToAllValid()
+		}
 		b.linger(d+b.profile.latency, b.handledSoFar())
-		rule.Remove()
-		b.input.SendToAll(1) // its commit passes over any input that the service has dropped
+		for _, rule := range rules {
+			rule.Remove()
+		}
+		b.input.SendToAllValid() // its commit passes over any input that the service has dropped
 		b.awaitResults()
 	}
-	b.event("one write had lost its connection before the broker stored it")
-	breakWrites(writes().Times(1).Drop(), time.Second)
-	b.event("one write had lost its connection after the broker stored it")
-	breakWrites(writes().Times(1).LoseReply(), time.Second)
-	b.event("each write had lost its connection for %s, while commits worked", length)
-	breakWrites(writes().Drop(), length)
+	if b.contract.Out != "" {
+		b.event("one write had lost its connection before the broker stored it")
+		breakWrites(time.Second, writes().Times(1).Drop())
+		b.event("one write had lost its connection after the broker stored it")
+		breakWrites(time.Second, writes().Times(1).LoseReply())
+		b.event("each write had lost its connection for %s, while commits worked", length)
+		breakWrites(length, writes().Drop())
+	}
+	if len(b.known.invalid) > 0 {
+		var rules []*fakekafka.FaultRule
+		for _, topic := range b.contract.DeadLetters {
+			rules = append(rules, writes().Topic(topic).Drop())
+		}
+		b.event("each write of a dead letter had lost its connection for %s, while commits worked", length)
+		b.input.SendUnsent(sorted.Keys(b.known.invalid)[0])
+		breakWrites(length, rules...)
+	}
 }

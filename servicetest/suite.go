@@ -141,7 +141,8 @@ func (s *suite) run(t *testing.T, sub subtest) {
 	}
 }
 
-// onCluster plays a workload on a new cluster. It keeps all failures from t. With echo, t gets the log.
+// onCluster plays a workload on a new cluster. It keeps all failures from t. With echo, t gets the
+// log.
 func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo bool) outcome {
 	capture := inject.Capture{TB: t, ProcessWide: s.allowProcessWide}
 	if echo {
@@ -168,8 +169,9 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		o.problems = append(o.problems, problemOf(res.Failure, b.circumstances))
 	}
 	for _, p := range o.problems {
-		if !echo && !p.Kind.AllowsMore() { // the log has gone on after the others
+		if !echo && !p.Kind.AllowsMore() { // only a problem that has ended the run is at the end of the log
 			p.Log = lastLines(res.Logs)
+			p.Whole += "\nthe end of the log:\n" + strings.Join(res.Logs, "\n")
 		}
 	}
 	return o
@@ -177,8 +179,8 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 
 func lastLines(log []string) []string { return log[max(0, len(log)-report.LogLines):] }
 
-// problemOf returns the problem that a testbed has attached to a failure. For a failure of the cluster
-// or of the user's own code, it completes the circumstances, which may be nil.
+// problemOf returns the problem that a testbed has attached to a failure. For a failure of the
+// cluster or of the user's own code, it completes the circumstances, which may be nil.
 func problemOf(m *inject.Message, circumstances *report.Problem) *report.Problem {
 	if p, ok := m.Symptom.Detail.(*report.Problem); ok {
 		return new(*p)

@@ -16,8 +16,8 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// A testbed is the service on one cluster. Its methods run on the goroutine of t. They ignore the errors
-// of the cluster's controls, because those fail t themselves.
+// A testbed is the service on one cluster. Its methods run on the goroutine of t. They ignore the
+// errors of the cluster's controls, because those fail t themselves.
 type testbed struct {
 	service   Service // after Setup
 	profile   profile
@@ -44,7 +44,7 @@ type testbed struct {
 
 	// A workload may change these rules.
 	endsWithCrash  bool
-	judgesEnd      bool   // the results are checked again after the last stop
+	checksEnd      bool   // the results are checked again after the last stop
 	onlyLosses     bool   // duplicates, any order and unknown outputs are allowed
 	restartsExited bool   // an instance that ends without an error is started again
 	whyOnce        string // see report.Evidence
@@ -60,7 +60,7 @@ type testbed struct {
 func (s *suite) newTestbed(ctx context.Context, known knowledge) *testbed {
 	return &testbed{
 		service: s.service, profile: s.profile, known: known, timeouts: s.timeouts, ctx: ctx, outOfTime: s.outOfTime,
-		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails, judgesEnd: true,
+		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails, checksEnd: true,
 	}
 }
 
@@ -100,8 +100,8 @@ func (b *testbed) setUp() {
 	}
 }
 
-// judgeOnlyLosses sets onlyLosses, and allows missing commits too.
-func (b *testbed) judgeOnlyLosses() {
+// checkOnlyLosses sets onlyLosses, and allows missing commits too.
+func (b *testbed) checkOnlyLosses() {
 	b.onlyLosses = true
 	b.checker.IgnoreCommits()
 }
@@ -135,7 +135,7 @@ func (b *testbed) startWorking(names ...string) {
 		b.settle(names...)
 		return
 	}
-	b.input.SendToAll(1)
+	b.input.SendToAllValid()
 	b.awaitResults()
 }
 
@@ -195,7 +195,7 @@ func (b *testbed) finish() {
 		}
 		wg.Wait()
 	})
-	if b.judgesEnd {
+	if b.checksEnd {
 		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
 		b.check(b.checker.Close())
 	}
@@ -208,8 +208,8 @@ func (b *testbed) finish() {
 type summary struct{ inputs, duplicated, parked, restarts int }
 
 func (b *testbed) summary() summary {
-	judged := b.checker.Summary()
-	s := summary{inputs: judged.Inputs, duplicated: judged.Duplicated, parked: judged.Parked}
+	counts := b.checker.Summary()
+	s := summary{inputs: counts.Inputs, duplicated: counts.Duplicated, parked: counts.Parked}
 	for _, app := range b.apps {
 		if app.Err() != nil {
 			s.restarts += app.Process().Incarnation() - 1

@@ -43,7 +43,8 @@ func (b *testbed) unhandled() int {
 	return results
 }
 
-// handledSoFar returns a function that reports whether the inputs before this call have their results.
+// handledSoFar returns a function that reports whether the inputs before this call have their
+// results.
 func (b *testbed) handledSoFar() func() bool {
 	mark := b.checker.Mark()
 	return func() bool {
@@ -113,7 +114,8 @@ func (b *testbed) pollInput(done func() bool) *giveUp {
 	})
 }
 
-// await waits for a condition that holds at the latest when the input that was sent so far is finished.
+// await waits for a condition that holds at the latest when the input that was sent so far is
+// finished.
 func (b *testbed) await(done func() bool) {
 	mark, isDone := b.checker.Mark(), b.doneSoFar()
 	why := b.pollInput(done)

@@ -288,7 +288,8 @@ func TestMutationsFitTheServices(t *testing.T) {
 }
 
 // TestMutations puts each bug into each service. The test that the matrix names runs with its own
-// WaitLimit but without Strict, and must fail with the cause. TestServices shows that it passes without the bug.
+// WaitLimit but without Strict, and must fail with the cause. TestServices shows that it passes
+// without the bug.
 func TestMutations(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -50,6 +50,8 @@ type relay struct {
 	stopsAtError      bool
 	ignoresRejection  bool
 	commitsOneShort   bool
+	parksSlowly       bool // input 17 takes 3 s
+	dropsLostLetter   bool // like dropsLostWrite, but only a dead letter
 	dropsLostWrite    bool // but it handles a rejection
 	failsAtTombstone  bool
 	panicsAtTombstone bool // on a goroutine of its own
@@ -121,7 +123,7 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.session > 0, kgo.SessionTimeout(r.session), kgo.HeartbeatInterval(time.Second))
 	add(r.minBytes > 0, kgo.FetchMinBytes(r.minBytes), kgo.FetchMaxWait(2*time.Second))
 	add(r.isStrict, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	add(r.dropsLostWrite || r.exitsAtLostWrite, kgo.DisableIdempotentWrite(), kgo.RecordRetries(1))
+	add(r.dropsLostWrite || r.dropsLostLetter || r.exitsAtLostWrite, kgo.DisableIdempotentWrite(), kgo.RecordRetries(1))
 	add(r.skipsFinalCommit, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) {}))
 	add(r.static, kgo.InstanceID(p.Name()))
 	add(r.kip848, kgo.ServerSideBalancer())
@@ -218,6 +220,9 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 		case isInvalid && r.parksOnlyAtFirst && p.Incarnation() > 1:
 			continue
 		case isInvalid:
+			if r.parksSlowly && string(in.Value) == "17" {
+				pause(ctx, 3*time.Second)
+			}
 			output = kgo.Record{Topic: "dead", Value: fmt.Appendf(nil, `{"attempts":"3","record":%q}`, in.Value)}
 		case r.writesTwice:
 			outputs = append(outputs, new(output))
@@ -230,7 +235,8 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 			letter := fmt.Appendf(nil, `{"error":%q,"record":%s}`, err, result.Record.Value)
 			err = cl.ProduceSync(ctx, &kgo.Record{Topic: "dead", Value: letter}).FirstErr()
 		}
-		isIgnored := r.ignoresRejection || (r.dropsLostWrite && !errors.As(err, new(*kerr.Error)))
+		dropsLost := r.dropsLostWrite || (r.dropsLostLetter && result.Record.Topic == "dead")
+		isIgnored := r.ignoresRejection || (dropsLost && !errors.As(err, new(*kerr.Error)))
 		if err != nil && !isIgnored {
 			return err
 		}

@@ -164,6 +164,8 @@ var runs = []run{
 		fails: true, want: []string{`1 problem, in the probe, .*Backlog`, `FAIL: TestWholeService/Faults`}},
 	{name: "drops a lost write", relay: relay{dropsLostWrite: true}, only: "BrokenWrites", fails: true,
 		want: []string{anInput + `has no output; instance "a" committed past it`, `event: .*write had lost its connection`}},
+	{name: "drops a lost dead letter, after a slow probe", relay: relay{hasInvalid: true, parksSlowly: true, dropsLostLetter: true}, only: "BrokenWrites", fails: true,
+		want: []string{`input 7 .* has no dead letter`, `event: each write of a dead letter`}},
 
 	// These need Strict.
 	{name: "ignores a status", relay: relay{ignoresStatus: true}, change: strict, only: "Faults", fails: true,

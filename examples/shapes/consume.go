@@ -1,5 +1,6 @@
-// Package shapes has four small services that share one consumer loop. They write to a database, call an
-// HTTP API, read Avro, and use several topics. docs/test-your-service.md explains their tests.
+// Package shapes has four small services that share one consumer loop. They write to a database,
+// call an HTTP API, read Avro, and use several topics. docs/test-your-service.md explains their
+// tests.
 package shapes
 
 import (
@@ -13,8 +14,8 @@ import (
 // gracePeriod is how long a shutdown waits for the records in progress.
 const gracePeriod = 5 * time.Second
 
-// A handler applies one record, and returns the records to write for it. It skips an invalid record. An
-// error ends the service, and the next start repeats the record.
+// A handler applies one record, and returns the records to write for it. It skips an invalid
+// record. An error ends the service, and the next start repeats the record.
 type handler func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error)
 
 // consume handles each record of the topics at least once, until ctx ends.

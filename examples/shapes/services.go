@@ -74,8 +74,8 @@ func Welcome(ctx context.Context, brokers string) error {
 	})
 }
 
-// Route copies each record of the topics sales and refunds to the topic payments. It also copies each refund
-// to the topic audit.
+// Route copies each record of the topics sales and refunds to the topic payments. It also copies
+// each refund to the topic audit.
 func Route(ctx context.Context, brokers string) error {
 	return consume(ctx, brokers, "router", []string{"sales", "refunds"}, func(_ context.Context, r *kgo.Record) ([]*kgo.Record, error) {
 		copies := []*kgo.Record{{Topic: "payments", Key: r.Key, Value: r.Value}}

@@ -35,14 +35,18 @@ type Config struct {
 	// NoBubbles runs the test in real time even on an in-memory network. Clients that run beside the
 	// search could otherwise share state with its bubbles.
 	NoBubbles bool
-	// Counts, if set, selects the findings that count toward MaxFailures. By default, the confirmed ones do.
+	// Counts, if set, selects the findings that count toward MaxFailures. By default, the confirmed
+	// ones do.
 	Counts func(report.Finding) bool
-	// Admit, if set, is called before each run and may block. Its result is called after the run's cleanups.
+	// Admit, if set, is called before each run and may block. Its result is called after the run's
+	// cleanups.
 	Admit func() (done func())
-	// ProcessWide, if set, is inject.Config.ProcessWide. By default, it rejects calls if Parallel is above 1.
+	// ProcessWide, if set, is inject.Config.ProcessWide. By default, it rejects calls if Parallel is
+	// above 1.
 	ProcessWide func(method string) error
-	// Ordered means that Test checks the order of records. The core then stalls more External steps. Unlike
-	// a promise of order, it does not stall more writes, because a Produce rarely overtakes another one.
+	// Ordered means that Test checks the order of records. The core then stalls more External steps.
+	// Unlike a promise of order, it does not stall more writes, because a Produce rarely overtakes
+	// another one.
 	Ordered bool
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule

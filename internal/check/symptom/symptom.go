@@ -11,7 +11,8 @@ type Symptom struct {
 	WrongValue                   bool // a record may have a value that no run without faults writes
 	// Opaque means that the assertion is the user's own, so it may be about anything.
 	Opaque bool
-	// Detail is a pointer that the search passes on with its finding, for the code that made the assertion.
+	// Detail is a pointer that the search passes on with its finding, for the code that made the
+	// assertion.
 	Detail any
 }
 

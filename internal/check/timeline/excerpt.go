@@ -49,8 +49,8 @@ func Excerpt(events []model.Event, n display.Numbers, start time.Time, focus []i
 	return strings.Split(strings.TrimSuffix(table(events, n, shown, start, "", false), "\n"), "\n")
 }
 
-// combineCommits replaces consecutive routine rows with the last of them, and summarizes the others in
-// its text. It keeps the rows in focus.
+// combineCommits replaces consecutive routine rows with the last of them, and summarizes the others
+// in its text. It keeps the rows in focus.
 func combineCommits(events []model.Event, all []row, focus []int) (combined []row) {
 	isFixed := func(r row) bool { return !journal.Routine(events[r.event].Kind) || slices.Contains(focus, r.event) }
 	for len(all) > 0 {
@@ -69,7 +69,8 @@ func combineCommits(events []model.Event, all []row, focus []int) (combined []ro
 	return combined
 }
 
-// commitSummary returns the latest offset of each partition in a run of rows, or "" if it has no commit.
+// commitSummary returns the latest offset of each partition in a run of rows, or "" if it has no
+// commit.
 func commitSummary(events []model.Event, run []row) string {
 	count, latest := 0, map[string]int64{}
 	for _, r := range run {

@@ -1,5 +1,5 @@
-// Package exitnote prints a note if the program ends abruptly, as it does after a panic on any goroutine.
-// The output of a test is lost then, unless go test runs with -v.
+// Package exitnote prints a note if the program ends abruptly, as it does after a panic on any
+// goroutine. The output of a test is lost then, unless go test runs with -v.
 package exitnote
 
 import (

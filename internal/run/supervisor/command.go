@@ -85,8 +85,8 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 // returns "". Only the caller of RunCommand may call it.
 func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
 
-// FatalStop names the request to stop and the exit status, if that request has ended the incarnation's
-// child instead of being handled. Otherwise it returns "".
+// FatalStop names the request to stop and the exit status, if that request has ended the
+// incarnation's child instead of being handled. Otherwise it returns "".
 func (in *Incarnation) FatalStop() string {
 	text, _ := in.diedOfStop.Load().(string)
 	return text

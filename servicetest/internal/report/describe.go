@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// Describe words a finding. It sets neither the event nor the timeline.
+// Describe formats a finding. It sets neither the event nor the timeline.
 func (e *Evidence) Describe(f verdict.Finding) *Problem {
 	p := &Problem{Kind: f.Kind, LacksResults: f.Kind == verdict.Lost || f.Kind == verdict.Stuck}
 	if f.Kind == verdict.Wrong || f.Kind == verdict.Misuse {
@@ -82,7 +82,8 @@ func (e *Evidence) whyOnce() string {
 	return cmp.Or(e.WhyOnce, "although nothing was disturbed")
 }
 
-// deliveries tells a redelivery from an input that the service has received once and handled twice.
+// deliveries distinguishes a redelivery from an input that the service has received once and
+// handled twice.
 func (e *Evidence) deliveries(in *verdict.Input) string {
 	var all []string
 	for _, f := range e.Fetches {
@@ -120,6 +121,10 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 			state = "already has its result"
 		}
 		p.Facts = append(p.Facts, fmt.Sprintf("the earlier %s is not committed either, and %s: %s", e.name(f.Other), state, f.Other.Record))
+	}
+	previous := e.InputAt(verdict.Place{Partition: f.Input.Record.Partition, Offset: f.Input.Record.Offset - 1})
+	if u.IsCommitted && previous != nil && !previous.HasResult() {
+		p.Facts = append(p.Facts, fmt.Sprintf("it directly follows input %d, which is filtered or invalid", previous.Number))
 	}
 	if p.Symptom.Missing {
 		p.Facts = append(p.Facts, e.elsewhere(u)...)

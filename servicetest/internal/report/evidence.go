@@ -63,7 +63,8 @@ func (e *Evidence) name(in *verdict.Input) string {
 	return fmt.Sprintf("input %d (%s-%d, offset %d)", in.Number, e.Contract.In, in.Record.Partition, in.Record.Offset)
 }
 
-// commitPast returns the index of the event that first committed past a place, or -1, and its instance.
+// commitPast returns the index of the event that first committed past a place, or -1, and its
+// instance.
 func (e *Evidence) commitPast(at verdict.Place) (index int, by string) {
 	pending := "" // the event of a transaction's commit names no client
 	for i, event := range e.Events {
@@ -88,7 +89,7 @@ func (e *Evidence) lastFetch(fits func(Fetch) bool) *Fetch {
 	return nil
 }
 
-// wrote says who wrote the output at a place.
+// wrote names the instance that wrote the output at a place.
 func (e *Evidence) wrote(partition int32, offset int64) string {
 	writer := ""
 	for start := offset; writer == "" && start >= 0; start-- {
@@ -97,8 +98,8 @@ func (e *Evidence) wrote(partition int32, offset int64) string {
 	return fmt.Sprintf("%s wrote it to %s-%d, offset %d", instance(writer), e.Contract.Out, partition, offset)
 }
 
-// Explain adds the event, the repeated joins and the timeline to a problem. about is the input that has
-// failed, and may be nil.
+// Explain adds the event, the repeated joins and the timeline to a problem. about is the input that
+// has failed, and may be nil.
 func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 	notes, commit := e.Notes, -1
 	if about != nil && p.Kind == verdict.Lost {
@@ -112,6 +113,9 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		event = notes[len(notes)-1]
 	}
 	p.Event = event.Text
+	if about != nil {
+		p.Input = e.name(about)
+	}
 	if p.Kind == verdict.Other { // the error of an instance may follow from an earlier problem of its group
 		p.Facts = append(e.expiry(event.At), p.Facts...)
 	}
@@ -147,11 +151,11 @@ func (e *Evidence) expiry(since time.Time) []string {
 	return nil
 }
 
-// repeatedJoins shows what the instance that keeps joining had fetched each time. If that is always the same
-// input, its handling probably ends the instance's session.
+// repeatedJoins shows what the instance that keeps joining had fetched each time. If that is always
+// the same input, its handling probably ends the instance's session.
 func (e *Evidence) repeatedJoins(since time.Time, about *verdict.Input) (lines []string) {
 	const minJoins, maxShown = 5, 3 // two instances need up to four joins each to settle
-	joins, most := map[string][]time.Time{}, ""
+	joins, rejoiner := map[string][]time.Time{}, ""
 	for _, event := range e.Events {
 		isJoin := event.Kind == model.EventJoined || event.Kind == model.EventRejoined || event.Kind == model.EventReplaced
 		if isJoin && !event.At.Before(since) {
@@ -159,26 +163,26 @@ func (e *Evidence) repeatedJoins(since time.Time, about *verdict.Input) (lines [
 		}
 	}
 	for _, name := range sorted.Keys(joins) {
-		if e.joinsAfterFetches(name, joins[name]) > e.joinsAfterFetches(most, joins[most]) {
-			most = name
+		if e.joinsAfterFetches(name, joins[name]) > e.joinsAfterFetches(rejoiner, joins[rejoiner]) {
+			rejoiner = name
 		}
 	}
-	if len(joins[most]) < minJoins {
+	if len(joins[rejoiner]) < minJoins {
 		return nil
 	}
 	lines = []string{fmt.Sprintf("%s has joined %d times since the event; the last input that it had fetched before its latest joins:",
-		instance(most), len(joins[most]))}
-	for _, join := range joins[most][len(joins[most])-maxShown:] {
+		instance(rejoiner), len(joins[rejoiner]))}
+	for _, join := range joins[rejoiner][len(joins[rejoiner])-maxShown:] {
 		f := e.lastFetch(func(f Fetch) bool {
-			return f.By == most && !f.At.After(join) && (about == nil || f.Partition == about.Record.Partition)
+			return f.By == rejoiner && !f.At.After(join) && (about == nil || f.Partition == about.Record.Partition)
 		})
 		lines = append(lines, "  "+e.timeOf(join)+": "+e.fetched(f))
 	}
 	return lines
 }
 
-// joinsAfterFetches counts the joins, and once more each that follows a fetch of new or repeated input. The
-// other members of a group rejoin just as often as the one that causes the rebalances.
+// joinsAfterFetches counts the joins, and once more each that follows a fetch of new or repeated
+// input. The other members of a group rejoin just as often as the one that causes the rebalances.
 func (e *Evidence) joinsAfterFetches(name string, joins []time.Time) int {
 	n, next := len(joins), 0
 	for _, f := range e.Fetches {

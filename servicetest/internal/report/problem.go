@@ -1,4 +1,4 @@
-// Package report words the failures of a service, and merges those of all subtests. It has no test,
+// Package report formats the failures of a service, and merges those of all subtests. It has no test,
 // cluster or clock.
 package report
 
@@ -15,7 +15,7 @@ import (
 // A Problem is a failure of one subtest. Each text has one line, except Whole.
 type Problem struct {
 	Kind verdict.Kind
-	// Signature tells problems of one kind apart.
+	// Signature distinguishes problems of one kind.
 	Signature string
 	// LacksResults means that the service has stopped working, with or without a commit.
 	LacksResults bool
@@ -24,17 +24,20 @@ type Problem struct {
 	Headline string
 	Cause    string // may be empty
 	Event    string // the latest disturbance before it
+	Input    string // the name of the input that has failed; may be empty
 	Facts    []string
 	Timeline []string
 	Log      []string
 	Replay   []string // with their labels
-	Whole    string   // the whole timeline
+	Whole    string   // the whole message and timeline
 }
 
-// Error returns only the kind. A search groups failures by their text, and must group them as a Report does.
+// Error returns only the kind. A search groups failures by their text, and must group them as a
+// Report does.
 func (p *Problem) Error() string { return p.Kind.String() }
 
-// SetMessage takes the headline and the first facts from a failure that the cluster or the user has worded.
+// SetMessage takes the headline and the first facts from a failure that the cluster or the user has
+// reported.
 func (p *Problem) SetMessage(text string) {
 	const atStart, atEnd = 5, 4 // a stack has its cause at the start, and a child's output at the end
 	lines := strings.Split(text, "\n")
@@ -43,10 +46,15 @@ func (p *Problem) SetMessage(text string) {
 		lines[i] = strings.TrimSpace(line)
 	}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
+	// The stack of a recovered panic begins with the code that has recovered it.
+	if i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "panic(") }); i >= 0 {
+		lines = lines[min(i+2, len(lines)):]
+	}
 	if omitted := len(lines) - atStart - atEnd; omitted > 1 {
 		lines = slices.Replace(lines, atStart, len(lines)-atEnd, "… "+textfmt.Count(omitted, "line"))
 	}
 	p.Facts = append(lines, p.Facts...)
+	p.Whole = text + "\n" + p.Whole
 }
 
 // LeadWithExit makes the exit of an instance the headline, because it has ended the wait.
@@ -75,7 +83,7 @@ func (p *Problem) text(isFull bool) string {
 	}
 	var whole []string
 	if len(p.Timeline) > 0 {
-		whole = []string{"go test -artifacts saves the whole timeline, and -v shows the whole log"}
+		whole = []string{"go test -artifacts saves the whole timeline"}
 	}
 	return heading(p.Headline, lines, first(p.Facts, maxFacts), section("timeline", p.Timeline), section("log", first(p.Log, LogLines)), p.Replay, whole)
 }

@@ -17,8 +17,9 @@ type entry struct {
 	subtests []string // that have met it
 }
 
-// Add adds a problem that a subtest has met, and returns the text to print for it. Only the first problem
-// and the first loss get a timeline. A known problem gets one line, and what only a search can add.
+// Add adds a problem that a subtest has met, and returns the text to print for it. Only the first
+// problem and each new loss get a timeline. A known problem gets one line, and what only a search
+// can add.
 func (r *Report) Add(subtest string, p *Problem) string {
 	i := slices.IndexFunc(r.entries, func(e *entry) bool { return e.Kind == p.Kind && e.Signature == p.Signature })
 	if i < 0 {
@@ -29,7 +30,10 @@ func (r *Report) Add(subtest string, p *Problem) string {
 	if !slices.Contains(known.subtests, subtest) {
 		known.subtests = append(known.subtests, subtest)
 	}
-	headline := "the same problem as in " + known.subtests[0]
+	headline := "probably the same problem as in " + known.subtests[0]
+	if p.Input != "" {
+		headline += ", with " + p.Input
+	}
 	if p.Event != "" {
 		headline += ", after this event: " + p.Event
 	}
@@ -39,7 +43,8 @@ func (r *Report) Add(subtest string, p *Problem) string {
 	return heading(headline, []string{p.Headline}, labeled("cause", p.Cause), p.Replay)
 }
 
-// Summary returns a line for each problem, the worst first. It returns "" if there is nothing to sum up.
+// Summary returns a line for each problem, the worst first. It returns "" if there is nothing to
+// sum up.
 func (r *Report) Summary() string {
 	if len(r.entries) == 0 || (len(r.entries) == 1 && len(r.entries[0].subtests) == 1) {
 		return ""

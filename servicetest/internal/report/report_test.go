@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -49,7 +50,8 @@ func (e *Evidence) commit(ms int, client string, partition int32, offset int64) 
 	})
 }
 
-// deployment is a long run. Instance a commits past offsets 101 and 102 while it stops, and b goes on.
+// deployment is a long run. Instance a commits past offsets 101 and 102 while it stops, and b goes
+// on.
 func deployment() *Evidence {
 	e := &Evidence{
 		Contract: verdict.Contract{In: "in", Out: "out", DeadLetters: []string{"dead"}},
@@ -142,6 +144,7 @@ func TestEachRule(t *testing.T) {
 	removed := verdict.Unfinished{Numbers: []int{2}, Sent: 440, IsCommitted: true, WasRemoved: true}
 	e := deployment()
 	e.OtherTopics = []string{"retries"}
+	e.InputAt = func(p verdict.Place) *verdict.Input { return map[int64]*verdict.Input{49: {Number: 98}}[p.Offset] }
 	text := ""
 	for _, f := range []verdict.Finding{
 		{Rule: verdict.NoOutput, Input: input(105), Other: input(104), Wanted: wanted, Unfinished: unfinished},
@@ -182,4 +185,14 @@ func TestErrorOfAnInstanceFollowsAnExpiry(t *testing.T) {
 	p := &Problem{Kind: verdict.Other}
 	e.Explain(p, nil)
 	require.Equal(t, []string{`at +9.000s, a member of instance "a" had expired: it did not join again`}, p.Facts)
+}
+
+func TestPanicKeepsTheFrameThatCausedIt(t *testing.T) {
+	var p Problem
+	defer func() {
+		p.SetMessage(fmt.Sprintf("panic: %v\n%s", recover(), debug.Stack()))
+		require.Contains(t, p.Facts[0], "report.TestPanicKeepsTheFrameThatCausedIt(")
+		require.Contains(t, p.Whole, "debug.Stack")
+	}()
+	panic("boom")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
@@ -13,8 +14,8 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// An Observer reads the topics, the group and the store of a service. Its methods run on the goroutine
-// of its test, and stop that test if they cannot read.
+// An Observer reads the topics, the group and the store of a service. Its methods run on the
+// goroutine of its test, and stop that test if they cannot read.
 type Observer struct {
 	*Requests
 	t        testing.TB
@@ -51,8 +52,8 @@ func (o *Observer) readNew(topic string) []*match.Record {
 }
 
 // Read returns what has happened since the last call, with the effects of some inputs. A query is
-// expensive, so it omits the rest of a partition after an input that blocks and still lacks an effect.
-// blocks has an element for each input, or is nil.
+// expensive, so it omits the rest of a partition after an input that blocks and still lacks an
+// effect. blocks has an element for each input, or is nil.
 func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Observation) {
 	seen.Outputs = o.readNew(o.contract.Out)
 	for _, topic := range o.contract.DeadLetters {
@@ -80,6 +81,9 @@ func (o *Observer) Evidence() report.Evidence {
 	c := core.Of(o.k)
 	journal := c.Embedded().Journal
 	e := report.Evidence{Contract: o.contract, Start: journal.StartedAt(), Events: journal.HistoryAround(o.group), Numbers: progress.Numbers(c.Backend)}
+	e.Events = slices.DeleteFunc(e.Events, func(event model.Event) bool { // the test's own first offsets
+		return event.Kind == model.EventCommitted && event.Offset == 0 && event.ClientID == ""
+	})
 	e.Fetches, e.Writers = o.Requests.snapshot()
 	for _, topic := range o.k.Topics() {
 		hasRecords := slices.ContainsFunc(topic.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 })

@@ -1,5 +1,5 @@
 // Package traffic connects a checker to a cluster. A [Sender] chooses and produces the input, and an
-// [Observer] reads what the service does. Neither judges it.
+// [Observer] reads what the service does. Neither checks it.
 package traffic
 
 import (
@@ -24,8 +24,8 @@ type Source struct {
 	Stored func(i int) (got, want int)
 }
 
-// A Sender sends the inputs of a service in the order of their numbers. Its methods run on the goroutine
-// of its test, and stop that test if they cannot send.
+// A Sender sends the inputs of a service in the order of their numbers. Its methods run on the
+// goroutine of its test, and stop that test if they cannot send.
 type Sender struct {
 	t       testing.TB
 	cluster *core.Cluster
@@ -34,19 +34,24 @@ type Sender struct {
 	source  Source
 	sending func(verdict.Input)
 
-	next       int      // the number of the next input
-	omitted    []int    // the numbers below next that were not sent
-	variants   []string // the names of those that were sent
+	next       int          // the number of the next input
+	isSent     map[int]bool // by number
+	variants   []string     // the names of those that were sent
 	partitions int
 	keys       map[string]int32 // the partition of each key
 }
 
 // NewSender returns a sender that passes each input to sending, just before it produces it.
 func NewSender(t testing.TB, k *fakekafka.Cluster, topic string, source Source, sending func(verdict.Input)) *Sender {
-	return &Sender{
-		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source, sending: sending,
-		partitions: k.Topic(topic).Partitions(), keys: map[string]int32{},
+	s := &Sender{
+		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source,
+		isSent: map[int]bool{}, partitions: k.Topic(topic).Partitions(), keys: map[string]int32{},
 	}
+	s.sending = func(in verdict.Input) {
+		s.isSent[in.Number] = true
+		sending(in)
+	}
+	return s
 }
 
 // record returns an input with its partition. Keys take the partitions in turn, because a hash of a
@@ -91,15 +96,16 @@ func (s *Sender) Send(n int) {
 	s.produce(inputs...)
 }
 
-// SendAllBelow sends the inputs below a number that were not sent yet, including the omitted ones.
-func (s *Sender) SendAllBelow(end int) {
+// SendUnsent sends those of some inputs that were not sent yet, even if they were omitted. Later
+// calls of other methods omit them.
+func (s *Sender) SendUnsent(numbers ...int) {
 	var inputs []verdict.Input
-	for len(s.omitted) > 0 && s.omitted[0] < end {
-		inputs = append(inputs, s.prepare(s.omitted[0]))
-		s.omitted = s.omitted[1:]
+	for _, i := range numbers {
+		if !s.isSent[i] {
+			inputs = append(inputs, s.prepare(i))
+		}
 	}
 	s.produce(inputs...)
-	s.Send(end - s.next)
 }
 
 // SendOptional sends an input that the service may skip, and returns its number.
@@ -110,7 +116,8 @@ func (s *Sender) SendOptional() int {
 	return in.Number
 }
 
-// SendToAllValid sends an input with a result to each partition that gets one soon. It omits the others.
+// SendToAllValid sends an input with a result to each partition that gets one soon. It omits the
+// others.
 func (s *Sender) SendToAllValid() {
 	_, partitions := s.Round()
 	var inputs []verdict.Input
@@ -128,10 +135,8 @@ func (s *Sender) SendToAllValid() {
 // returns false if there is none within SampleSize.
 func (s *Sender) SkipTo(hasResult bool) bool {
 	for i := s.next; i < s.next+SampleSize; i++ {
-		if in, _ := s.describe(i); in.HasResult() == hasResult {
-			for ; s.next < i; s.next++ {
-				s.omitted = append(s.omitted, s.next)
-			}
+		if in, _ := s.describe(i); in.HasResult() == hasResult && !s.isSent[i] {
+			s.next = i
 			return true
 		}
 	}
@@ -170,6 +175,9 @@ func (s *Sender) prepare(i int) verdict.Input {
 }
 
 func (s *Sender) take() verdict.Input {
+	for s.isSent[s.next] {
+		s.next++
+	}
 	s.next++
 	return s.prepare(s.next - 1)
 }

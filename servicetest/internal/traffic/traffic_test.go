@@ -36,8 +36,9 @@ func TestOmittedInputIsSentLater(t *testing.T) {
 	}, func(in verdict.Input) { sent = append(sent, fmt.Sprint(in.Number, "@", in.Record.Offset)) })
 	require.True(t, s.SkipTo(true))
 	s.Send(1)
-	s.SendAllBelow(4)
-	require.Equal(t, []string{"2@0", "0@1", "1@2", "3@3"}, sent)
+	s.SendUnsent(0, 1, 2, 3)
+	s.Send(1)
+	require.Equal(t, []string{"2@0", "0@1", "1@2", "3@3", "4@4"}, sent)
 }
 
 func TestObserverReadsOnlyCommittedOutput(t *testing.T) {
@@ -64,7 +65,7 @@ func TestVariants(t *testing.T) {
 	valid := fk.KV("k", `{"id":"x","lines":[{"n":12345678901234567890}]}`).With("h", "v")
 	large := letters(3)
 	got := map[string]string{}
-	for _, v := range variantsOf(valid, 3, false) {
+	for _, v := range variantsOf(valid, len(valid.Value)+3, false) {
 		r := valid
 		v.apply(&r)
 		got[v.name] = fmt.Sprintf("%s %d %v %s", r.Key, len(r.Headers), r.Value == nil, r.Value)
@@ -144,4 +145,20 @@ func TestRepeatedKey(t *testing.T) {
 	}, func(in verdict.Input) { numbers = append(numbers, in.Number) })
 	require.True(t, s.SendRepeatedKey())
 	require.Equal(t, []int{1, 101}, numbers)
+}
+
+func TestOptionalFieldsAndLargeInputsGetVariants(t *testing.T) {
+	k := fk.Start(t, fk.Topic("in", 1))
+	k.Topic("in").SetConfig("max.message.bytes", "1024")
+	s := NewSender(t, k, "in", Source{
+		Input: func(i int) fk.Record {
+			return fk.V([]string{`{"text":"` + letters(900) + `"}`, `{"coupon":"x"}`, `{}`, `{}`}[i%4])
+		},
+		Stored: func(int) (int, int) { return 0, 1 },
+	}, func(verdict.Input) {})
+	var names []string
+	for s.SendVariant(nil, func(name string, _ fk.Record) { names = append(names, name) }) {
+	}
+	require.Subset(t, names, []string{`null in the field "coupon"`, `null in the field "text"`, `a very large value in the field "coupon"`})
+	require.NotContains(t, names, `a very large value in the field "text"`)
 }

@@ -11,31 +11,46 @@ import (
 // maxVariants bounds the variants of inputs that all have different fields.
 const maxVariants = 120
 
-// SendVariant sends a variant of the next valid input that it has not sent before, and a valid input
-// behind it. It first passes the variant to sending. It returns false if no variant is left. topics are
-// those to which the service may copy the record.
+// SendVariant sends a variant that it has not sent before, and a valid input after it. It first
+// passes the variant to sending. It returns false if no variant is left. topics are those to which
+// the service may copy the record.
 func (s *Sender) SendVariant(topics []string, sending func(name string, r fakekafka.Record)) bool {
-	if len(s.variants) == maxVariants || !s.SkipTo(true) {
+	v, ok := s.skipToVariant(s.largeSize(topics))
+	if !ok {
 		return false
 	}
 	// Each variant comes from a new input, because an idempotent service would skip a repeated ID.
 	odd := s.take()
-	all := variantsOf(odd.Record, s.largeSize(topics), s.isCompacted())
-	i := slices.IndexFunc(all, func(v variant) bool { return !slices.Contains(s.variants, v.name) })
-	if i < 0 || !s.SkipTo(true) {
+	if !s.SkipTo(true) {
 		return false
 	}
 	valid := s.take()
-	all[i].apply(&odd.Record)
+	v.apply(&odd.Record)
 	odd.Record, odd.Optional = odd.Record.On(valid.Record.Partition), true
-	s.variants = append(s.variants, all[i].name)
-	sending(all[i].name, odd.Record)
+	s.variants = append(s.variants, v.name)
+	sending(v.name, odd.Record)
 	s.produce(odd, valid)
 	return true
 }
 
-// largeSize returns a size that still fits every topic, and the clients' default limits, if an envelope
-// doubles it.
+// skipToVariant omits the inputs before the next valid one that has a new variant, and returns that
+// variant.
+func (s *Sender) skipToVariant(large int) (_ variant, ok bool) {
+	const lookahead = 50 // valid inputs; only some of them may have an optional field
+	needsKey := s.isCompacted()
+	for n := 0; n < lookahead && len(s.variants) < maxVariants && s.SkipTo(true); n++ {
+		for _, v := range variantsOf(s.source.Input(s.next), large, needsKey) {
+			if !slices.Contains(s.variants, v.name) {
+				return v, true
+			}
+		}
+		s.next++
+	}
+	return variant{}, false
+}
+
+// largeSize returns a size that still fits every topic, and the clients' default limits, if an
+// envelope doubles it.
 func (s *Sender) largeSize(topics []string) int {
 	limit := 1_000_000
 	for _, name := range append(slices.Clip(topics), s.name) {
@@ -51,7 +66,8 @@ func (s *Sender) isCompacted() bool {
 	return err == nil && topic.Configs.CleanupPolicyCompact
 }
 
-// SendInTransactions sends n inputs, each in a transaction of its own that is then committed or aborted.
+// SendInTransactions sends n inputs, each in a transaction of its own that is then committed or
+// aborted.
 func (s *Sender) SendInTransactions(n int, commit bool) {
 	for range n {
 		in := s.take()
@@ -64,8 +80,9 @@ func (s *Sender) SendInTransactions(n int, commit bool) {
 	}
 }
 
-// SendCompacted sends up to n inputs with different keys to an empty topic. Each follows older records of
-// its key, which it then compacts away. It returns the number of inputs, which is 0 if they have no keys.
+// SendCompacted sends up to n inputs with different keys to an empty topic. Each follows older
+// records of its key, which it then compacts away. It returns the number of inputs, which is 0 if
+// they have no keys.
 func (s *Sender) SendCompacted(n int) (sent int) {
 	isSent := map[string]bool{}
 	for ; sent < n; sent++ {
@@ -93,8 +110,8 @@ func (s *Sender) SendCompacted(n int) (sent int) {
 	return sent
 }
 
-// SendRepeatedKey sends the next two inputs that have outputs and the same key. It returns false if there
-// are none.
+// SendRepeatedKey sends the next two inputs that have outputs and the same key. It returns false if
+// there are none.
 func (s *Sender) SendRepeatedKey() bool {
 	first := map[string]int{}
 	for i := s.next; i < s.next+SampleSize; i++ {

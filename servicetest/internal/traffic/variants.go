@@ -20,8 +20,9 @@ type variant struct {
 	apply func(*fakekafka.Record)
 }
 
-// variantsOf returns the variants that change a record. Those with a very large value add large bytes to it.
-func variantsOf(r fakekafka.Record, large int, needsKey bool) (all []variant) {
+// variantsOf returns the variants that change a record. A very large value has about size bytes.
+func variantsOf(r fakekafka.Record, size int, needsKey bool) (all []variant) {
+	large := size - len(r.Value)
 	add := func(applies bool, name string, apply func(*fakekafka.Record)) {
 		if applies {
 			all = append(all, variant{name, apply})
@@ -37,19 +38,24 @@ func variantsOf(r fakekafka.Record, large int, needsKey bool) (all []variant) {
 	add(r.Key != nil && !needsKey, "no key", func(r *fakekafka.Record) { r.Key = nil })
 	add(len(r.Headers) > 0, "no headers", func(r *fakekafka.Record) { r.Headers = nil })
 	if object == nil {
-		add(true, "a very large value", func(r *fakekafka.Record) { r.Value = append(slices.Clip(r.Value), letters(large)...) })
+		add(large > 0, "a very large value", func(r *fakekafka.Record) { r.Value = append(slices.Clip(r.Value), letters(large)...) })
 		return all
 	}
 
+	hasRoom := len(r.Value) < 2*size // otherwise a few more bytes may exceed the limit
 	// edit changes the object that has a field.
 	edit := func(f field, change func(parent map[string]any)) func(*fakekafka.Record) {
 		return func(r *fakekafka.Record) {
 			root := parseObject(r.Value)
 			change(f.parent(root))
-			r.Value, _ = json.Marshal(root) // it has come from JSON
+			var value bytes.Buffer
+			e := json.NewEncoder(&value)
+			e.SetEscapeHTML(false) // escapes would make the value grow
+			_ = e.Encode(root)     // it has come from JSON
+			r.Value = bytes.TrimSpace(value.Bytes())
 		}
 	}
-	add(true, "a very large value, in an unknown field", edit(field{}, func(root map[string]any) { root["padding"] = letters(large) }))
+	add(large > 0, "a very large value, in an unknown field", edit(field{}, func(root map[string]any) { root["padding"] = letters(large) }))
 	for _, f := range fieldsOf(object) {
 		text, isText := f.value.(string)
 		var other any = "text"
@@ -58,9 +64,9 @@ func variantsOf(r fakekafka.Record, large int, needsKey bool) (all []variant) {
 		}
 		add(true, fmt.Sprintf("no field %q", f.path), edit(f, func(parent map[string]any) { delete(parent, f.key) }))
 		add(f.value != nil, fmt.Sprintf("null in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = nil }))
-		add(true, fmt.Sprintf("another type in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = other }))
-		add(isText, fmt.Sprintf("a NUL character in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + "\x00" }))
-		add(isText, fmt.Sprintf("a very large value in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + letters(large) }))
+		add(hasRoom, fmt.Sprintf("another type in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = other }))
+		add(isText && hasRoom, fmt.Sprintf("a NUL character in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + "\x00" }))
+		add(isText && large > 0, fmt.Sprintf("a very large value in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + letters(large) }))
 	}
 	return all
 }

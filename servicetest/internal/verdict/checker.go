@@ -102,7 +102,8 @@ func (c *Checker) expect(o *output) {
 	}
 }
 
-// Disturb allows the service to park records from now on, and to repeat them unless ExactlyOnce is set.
+// Disturb allows the service to park records from now on, and to repeat them unless ExactlyOnce is
+// set.
 func (c *Checker) Disturb() { c.isDisturbed, c.mayPark = true, math.MaxInt }
 
 // ForbidParking requires the results of the later inputs.
@@ -111,11 +112,12 @@ func (c *Checker) ForbidParking() { c.mayPark = c.Mark() }
 // IgnoreCommits makes an input finished as soon as it has its results.
 func (c *Checker) IgnoreCommits() { c.ignoresCommits = true }
 
-// RequireEarlyInput requires the results of the inputs that precede the first commit of their partition,
-// even if the members of one instance take that partition from each other.
+// RequireEarlyInput requires the results of the inputs that precede the first commit of their
+// partition, even if the members of one instance take that partition from each other.
 func (c *Checker) RequireEarlyInput() { c.requiresEarlyInput = true }
 
-// Observe checks what the service has done. It returns no missing result, because that may still come.
+// Observe checks what the service has done. It returns no missing result, because that may still
+// come.
 func (c *Checker) Observe(o Observation) []Finding {
 	c.observeGroup(o.Group, o.Ends)
 	for _, r := range o.Outputs {

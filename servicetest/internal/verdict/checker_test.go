@@ -16,8 +16,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/match"
 )
 
-// The files in testdata have cases that begin with "== NAME". Each further line is a fact, or the next
-// finding. All input is in partition 0. By default, input N is key=N and must cause the output key=outN.
+// The files in testdata have cases that begin with "== NAME". Each further line is a fact, or the
+// next finding. All input is in partition 0. By default, input N is key=N and must cause the output
+// key=outN.
 //
 //	contract WORD...        ordered, exactly-once, no-output, dead=TOPICS, invalid=N; it must come first
 //	send N... WORD...       filtered, aborted, optional, effects=N, key=K, value=V, output=V

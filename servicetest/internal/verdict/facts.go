@@ -1,5 +1,6 @@
-// Package verdict judges what a service does with its input on one cluster. A [Checker] takes facts and
-// returns findings. It has no test, cluster or clock, so the same facts always give the same verdict.
+// Package verdict checks what a service does with its input on one cluster. A [Checker] takes facts
+// and returns findings. It has no test, cluster or clock, so the same facts always give the same
+// verdict.
 package verdict
 
 import (
@@ -18,7 +19,7 @@ type Contract struct {
 	Matching   match.Topic // the view of Out whose schemas the matchers use
 
 	// Invalid has the numbers of the inputs without a result that the service must park. It comes from
-	// [Checker.Invalid] of an earlier run, because nothing else tells them from filtered inputs.
+	// [Checker.Invalid] of an earlier run, because nothing else distinguishes them from filtered inputs.
 	Invalid map[int]bool
 }
 
@@ -45,8 +46,8 @@ type Place struct {
 	Offset    int64
 }
 
-// Observation is what has happened since the previous one. Group must be read after the results, so that
-// it shows any rebalance that has caused a duplicate among them.
+// Observation is what has happened since the previous one. Group must be read after the results, so
+// that it shows any rebalance that has caused a duplicate among them.
 type Observation struct {
 	Outputs, Letters []*match.Record // only committed ones
 	Stored           []Stored

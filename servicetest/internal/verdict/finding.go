@@ -79,8 +79,9 @@ type Finding struct {
 	Err        error
 }
 
-// Unfinished describes the inputs that lack a result or a commit, and the Input of their finding. If the
-// finding has an Other, that is an earlier input that lacks only its commit. It may block the partition.
+// Unfinished describes the inputs that lack a result or a commit, and the Input of their finding.
+// If the finding has an Other, that is an earlier input that lacks only its commit. It may block
+// the partition.
 type Unfinished struct {
 	Numbers []int
 	Sent    int // all inputs

@@ -41,6 +41,9 @@ func (c *Checker) origins(letter fakekafka.Record) (candidates []*input) {
 		return []*input{in}
 	}
 	for _, equal := range c.byValue.Find(letter) { // equal inputs take the letters in turn
+		if sent := slices.DeleteFunc(slices.Clone(equal), func(i int) bool { return c.inputs[i].Aborted }); len(sent) > 0 {
+			equal = sent
+		}
 		i := slices.MinFunc(equal, func(a, b int) int { return c.inputs[a].letters - c.inputs[b].letters })
 		candidates = append(candidates, c.inputs[i])
 	}
@@ -66,8 +69,8 @@ func (c *Checker) parkOutput(r *match.Record, letter fakekafka.Record) {
 	c.checkLetters(o.of)
 }
 
-// isParked reports whether an input has a dead letter. A letter that fits several inputs counts only if
-// none of the others needs it, so that one parked input cannot hide the loss of another.
+// isParked reports whether an input has a dead letter. A letter that fits several inputs counts
+// only if none of the others needs it, so that one parked input cannot hide the loss of another.
 func (c *Checker) isParked(in *input) bool {
 	needsLetter := func(rival *input) bool { return c.missingGiven(rival, rival.letters > 0) > 0 }
 	return in.letters > 0 || slices.ContainsFunc(in.rivals, func(rivals []*input) bool { return !slices.ContainsFunc(rivals, needsLetter) })

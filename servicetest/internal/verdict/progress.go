@@ -70,8 +70,8 @@ func (c *Checker) Due() bool {
 	return isSteady || (len(c.open) > 0 && c.isCommitted(c.open[0]))
 }
 
-// Unstored returns the unfinished inputs that lack an effect. The later inputs of a partition probably
-// wait for one whose element of blocks is true.
+// Unstored returns the unfinished inputs that lack an effect. The later inputs of a partition
+// probably wait for one whose element of blocks is true.
 func (c *Checker) Unstored() (inputs []*Input, blocks []bool) {
 	for _, in := range c.open {
 		if in.stored < in.Effects {
@@ -90,8 +90,9 @@ func (c *Checker) Inputs() (inputs []*Input) {
 	return inputs
 }
 
-// Unfinished returns the finding for a wait that has given up on the inputs before a mark, of which one
-// must be unfinished. It is about the first lost input, or else about one that is not committed.
+// Unfinished returns the finding for a wait that has given up on the inputs before a mark, of which
+// one must be unfinished. It is about the first lost input, or else about one that is not
+// committed.
 func (c *Checker) Unfinished(m Mark) Finding {
 	open := c.openBefore(m)
 	in, kind := c.blame(open)
