@@ -63,8 +63,13 @@ func Run(t *testing.T, service Service) {
 	slots := make(chan struct{}, (s.profile.instances+1)/2) // a subtest has up to two instances
 	for _, sub := range subtests {
 		slots <- struct{}{}
+		done := func() {}
+		if sub.event != searched && sub.event != inspected { // a search admits each of its runs
+			done = s.admit()
+		}
 		wg.Go(func() {
 			defer func() { <-slots }()
+			defer done()
 			t.Run(sub.name, func(t *testing.T) { s.run(t, sub) })
 		})
 	}

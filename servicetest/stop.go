@@ -39,8 +39,13 @@ func (b *testbed) holdAfterPoll(name string) bool {
 	b.awaitResults()
 	b.linger(moment, never) // it commits, and polls again
 	b.checks.armed.Store(name, true)
-	b.input.SendToAll(1)
-	b.linger(moment, never)
+	b.input.SendToAllValid()
+	isHandled := b.handledSoFar()
+	b.linger(b.timeouts.Short, func() bool {
+		_, isArmed := b.checks.armed.Load(name)
+		return !isArmed || isHandled()
+	})
+	b.linger(moment, never) // its other goroutines receive their input too
 	_, isUnused := b.checks.armed.LoadAndDelete(name)
 	return !isUnused
 }

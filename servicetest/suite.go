@@ -119,9 +119,6 @@ func (s *suite) run(t *testing.T, sub subtest) {
 	if sub.event == none || sub.event == inspected {
 		ctx = s.ctx
 	}
-	if sub.event != searched && sub.event != inspected { // a search admits each of its runs
-		defer s.admit()()
-	}
 	var o outcome
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):

@@ -18,7 +18,8 @@ func runLoops(ctx, alive context.Context, consume, relay func(context.Context) e
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error {
 		for ctx.Err() == nil {
-			if err := consume(ctx); err != nil {
+			// A shutdown rolls back the open transaction, whose next call then fails with ErrTxDone.
+			if err := consume(ctx); err != nil && ctx.Err() == nil {
 				return err
 			}
 		}

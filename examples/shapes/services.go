@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 
 	"github.com/twmb/avro"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -17,13 +18,15 @@ const DepositsTable = `CREATE TABLE deposits (id text PRIMARY KEY, cents bigint 
 
 // StoreDeposits stores one row for each valid record of the topic deposits.
 func StoreDeposits(ctx context.Context, brokers string, db *sql.DB) error {
-	const maxID = 100 // bytes; PostgreSQL rejects a long key
+	isValid := func(id string) bool { // PostgreSQL rejects a long key, and text with NUL
+		return id != "" && len(id) <= 100 && !strings.ContainsRune(id, 0)
+	}
 	return consume(ctx, brokers, "ledger", []string{"deposits"}, func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error) {
 		var deposit struct {
 			ID    string `json:"id"`
 			Cents int64  `json:"cents"`
 		}
-		if json.Unmarshal(r.Value, &deposit) != nil || deposit.ID == "" || len(deposit.ID) > maxID {
+		if json.Unmarshal(r.Value, &deposit) != nil || !isValid(deposit.ID) {
 			return nil, nil
 		}
 		_, err := db.ExecContext(ctx, `INSERT INTO deposits VALUES ($1, $2) ON CONFLICT DO NOTHING`, deposit.ID, deposit.Cents)

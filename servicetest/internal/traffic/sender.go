@@ -39,13 +39,14 @@ type Sender struct {
 	variants   []string     // the names of those that were sent
 	partitions int
 	keys       map[string]int32 // the partition of each key
+	ends       map[int32]int64  // the offset after the latest input of each partition
 }
 
 // NewSender returns a sender that passes each input to sending, just before it produces it.
 func NewSender(t testing.TB, k *fakekafka.Cluster, topic string, source Source, sending func(verdict.Input)) *Sender {
 	s := &Sender{
 		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source,
-		isSent: map[int]bool{}, partitions: k.Topic(topic).Partitions(), keys: map[string]int32{},
+		isSent: map[int]bool{}, partitions: k.Topic(topic).Partitions(), keys: map[string]int32{}, ends: map[int32]int64{},
 	}
 	s.sending = func(in verdict.Input) {
 		s.isSent[in.Number] = true
@@ -184,11 +185,10 @@ func (s *Sender) take() verdict.Input {
 
 func (s *Sender) produce(inputs ...verdict.Input) {
 	var records []fakekafka.Record
-	ahead := map[int32]int64{}
 	for _, in := range inputs {
 		p := in.Record.Partition
-		in.Record.Offset = s.topic.EndOffset(p) + ahead[p]
-		ahead[p]++
+		in.Record.Offset = max(s.ends[p], s.topic.EndOffset(p)) // in an outage, EndOffset does not move
+		s.ends[p] = in.Record.Offset + 1
 		s.sending(in)
 		records = append(records, in.Record)
 	}

@@ -162,3 +162,19 @@ func TestOptionalFieldsAndLargeInputsGetVariants(t *testing.T) {
 	require.Subset(t, names, []string{`null in the field "coupon"`, `null in the field "text"`, `a very large value in the field "coupon"`})
 	require.NotContains(t, names, `a very large value in the field "text"`)
 }
+
+// The end of a partition does not move while it has no leader.
+func TestOffsetsOfInputDuringAnOutage(t *testing.T) {
+	k := fk.Start(t, fk.Topic("in", 1))
+	var offsets []int64
+	s := NewSender(t, k, "in", Source{Input: func(int) fk.Record { return fk.V("") }},
+		func(in verdict.Input) { offsets = append(offsets, in.Record.Offset) })
+	s.Send(1)
+	k.Broker(1).Stop()
+	s.Send(2)
+	s.Send(1)
+	k.Broker(1).Start()
+	s.Send(1)
+	require.Equal(t, []int64{0, 1, 2, 3, 4}, offsets)
+	require.EqualValues(t, 5, k.Topic("in").EndOffset(0))
+}
