@@ -113,6 +113,7 @@ func (s *suite) explainTime() []string {
 // logPace says early why a run will be slow. Without -v, go test would show that only before a
 // failure.
 func (s *suite) logPace() {
+	s.t.Helper()
 	const long = time.Minute
 	switch why := s.whyInTurn(); {
 	case !testing.Verbose():

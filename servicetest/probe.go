@@ -41,6 +41,7 @@ func (k knowledge) with(b *testbed) knowledge {
 // probe sends the first records, reports their problems, and sets the fields of the suite. It returns
 // false unless the first record has got its result.
 func (s *suite) probe() bool {
+	s.t.Helper()
 	var p profile
 	var probed *testbed // set once the first record has its result
 	stalled := false

@@ -1,8 +1,8 @@
 package servicetest
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -75,6 +75,6 @@ func Run(t *testing.T, service Service) {
 	}
 	wg.Wait()
 	if summary := s.report.Summary(); summary != "" {
-		fmt.Fprint(t.Output(), "servicetest: "+summary)
+		t.Error("servicetest: " + strings.TrimSuffix(summary, "\n"))
 	}
 }

@@ -198,16 +198,22 @@ func problemOf(m *inject.Message, circumstances *report.Problem) *report.Problem
 
 // print fails t with its problems, and skips the other disturbances if they would only repeat one.
 func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
+	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	slices.SortStableFunc(problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
 	var whole []string
 	for _, p := range problems {
-		t.Fail()
 		if sub.event == unusual && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
 			p.Signature = sub.name
 		}
-		fmt.Fprint(t.Output(), "servicetest: "+s.report.Add(sub.name, p))
+		text := "servicetest: " + s.report.Add(sub.name, p)
+		if t == s.t {
+			t.Error(strings.TrimSuffix(text, "\n"))
+		} else { // Error would name a line of this package, because a subtest has no caller
+			fmt.Fprint(t.Output(), text)
+			t.Fail()
+		}
 		whole = append(whole, p.Headline+"\n"+p.Whole)
 
 		// Subtests in turn could take minutes to find the same loss again.
