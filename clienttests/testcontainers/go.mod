@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270102003257-a616a452dd61
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270102003257-a616a452dd61
+	github.com/fakekafka/fakekafka v0.0.0-20270102012513-a51e6022f5dc
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270102012513-a51e6022f5dc
 	github.com/moby/moby/api v1.56.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0

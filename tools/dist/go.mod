@@ -19,7 +19,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270102003257-a616a452dd61
+	github.com/fakekafka/fakekafka v0.0.0-20270102012513-a51e6022f5dc
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
