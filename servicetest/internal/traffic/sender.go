@@ -117,17 +117,17 @@ func (s *Sender) SendOptional() int {
 	return in.Number
 }
 
-// SendToAllValid sends an input with a result to each partition that gets one soon. It omits the
-// others.
+// SendToAllValid sends inputs with a result until each partition that gets input soon has one. It omits
+// only the inputs without a result, because one of those may repeat an earlier input.
 func (s *Sender) SendToAllValid() {
 	_, partitions := s.Round()
+	end := s.next + perPartition*s.partitions
 	var inputs []verdict.Input
 	isReached := map[int32]bool{}
-	for end := s.next + perPartition*s.partitions; len(inputs) < partitions && (len(inputs) == 0 || s.next < end) && s.SkipTo(true); {
-		if in := s.take(); !isReached[in.Record.Partition] {
-			isReached[in.Record.Partition] = true
-			inputs = append(inputs, in)
-		}
+	for len(isReached) < partitions && s.next < end && s.SkipTo(true) {
+		in := s.take()
+		isReached[in.Record.Partition] = true
+		inputs = append(inputs, in)
 	}
 	s.produce(inputs...)
 }

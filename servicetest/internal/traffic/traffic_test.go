@@ -178,3 +178,13 @@ func TestOffsetsOfInputDuringAnOutage(t *testing.T) {
 	require.Equal(t, []int64{0, 1, 2, 3, 4}, offsets)
 	require.EqualValues(t, 5, k.Topic("in").EndOffset(0))
 }
+
+func TestSendToAllValidOmitsNoValidInput(t *testing.T) {
+	var numbers []int
+	s := NewSender(t, fk.Start(t, fk.Topic("in", 2)), "in", Source{
+		Input:  func(i int) fk.Record { return fk.KV(fmt.Sprint(i/3), "") },
+		Stored: func(i int) (int, int) { return 0, min(i, 1) },
+	}, func(in verdict.Input) { numbers = append(numbers, in.Number) })
+	s.SendToAllValid()
+	require.Equal(t, []int{1, 2, 3}, numbers)
+}
