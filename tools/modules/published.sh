@@ -99,7 +99,7 @@ follow_page() { # PAGE FIRST_HEADING END_HEADING
     elif [[ $line =~ $command ]]; then
       run "$line"
       [[ $line = *'go test'* ]] || continue
-      grep -Eq '^ok.*[0-9]s$' "$tmp/log" || die "'$line' ran no test"
+      grep -Eq '^ok.*[0-9]s$' "$tmp/log" || die "'$line' ran no test: $(tail "$tmp/log")"
       tests=$((tests + 1))
     fi
   done < <(sed -n "/^#* $2\$/,/^#* $3\$/p" "$1")
@@ -108,7 +108,8 @@ follow_page() { # PAGE FIRST_HEADING END_HEADING
 
 check_test_module_route() {
   # Of servicetest's subtests, only Backlog and Acks run. Other steps of CI run the rest.
-  local -x GOFLAGS="$GOFLAGS -skip=/(Trickle|Out|Restart|Zombie|Writes|Faults|Input|NewGroup|Stop)"
+  # Without -count, a second run on the same machine would get cached results and run no test.
+  local -x GOFLAGS="$GOFLAGS -count=1 -skip=/(Trickle|Out|Restart|Zombie|Writes|Faults|Input|NewGroup|Stop)"
   new_project
   (unset GIT_ALLOW_PROTOCOL; follow "$readme" 'git -c ')
   cd kafkatest || exit
