@@ -136,6 +136,15 @@ func TestWaitPassesWithoutAProcessThatNeverJoins(t *testing.T) {
 	require.NotContains(t, r.g.Timeline(), "foreign")
 }
 
+func TestAwaitFetchingPassesWithoutAProcessThatNeverJoins(t *testing.T) {
+	r := overTCP(t)
+	r.start("a")
+	r.g.AwaitFetching(t)
+	r.k.Go("b", idle)
+	r.g.AwaitFetching(t)
+	require.Contains(t, r.g.Timeline(), `after 1s, although process "b" has not joined group billing`)
+}
+
 func TestOnlyTheTestsRestartRenewsTheTimeToJoin(t *testing.T) {
 	r := overTCP(t)
 	r.start("a")
