@@ -19,7 +19,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270102071336-8cef6282873f
+	github.com/fakekafka/fakekafka v0.0.0-20270102084112-25dbc3e674a0
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
