@@ -1,0 +1,132 @@
+//go:build faketime && linux && !nonlinux
+
+package faketime
+
+import (
+	"os"
+	"runtime"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime/watchdog"
+)
+
+// Enabled reports whether the program runs on the clock of the build tag.
+const Enabled = true
+
+// These are virtual times.
+const (
+	// requestTime is the duration of each request, so that a loop of requests lets the clock move.
+	requestTime = 100 * time.Microsecond
+	// idleStep is the time between two ticks if nothing outside the runtime is known to be at work. It
+	// bounds the jump for bytes in flight that NoteTransfer has not announced.
+	idleStep = 500 * time.Millisecond
+	// minStep and maxStep bound the time between the other ticks.
+	minStep, maxStep = time.Microsecond, 10 * time.Millisecond
+)
+
+// realStep is the longest real time for which a tick waits.
+const realStep = time.Millisecond
+
+// clock is the state of the package. It uses timers and no goroutine, which a test's check for leaked
+// goroutines would report.
+var clock struct {
+	sync.Mutex
+	tick       *time.Timer
+	isTickSoon bool        // the next tick is due within maxStep
+	repoll     *time.Timer // see Latency
+	poller     int         // the descriptor of the runtime's network poller, or -1
+
+	real    realTimers
+	paces   map[*pace]bool
+	sockets socketTable
+	flights flights
+}
+
+func init() {
+	clock.paces = map[*pace]bool{}
+	clock.real.due = map[*func()]time.Duration{}
+	clock.sockets.unpaced = map[string]Mark{}
+	clock.tick = time.AfterFunc(idleStep, tick) // the first timer also creates the poller
+	clock.repoll = time.AfterFunc(maxStep, func() {})
+	clock.poller = findPoller()
+	clock.sockets.scan(true) // inherited sockets are not the test's
+	adaptTestFlags()
+}
+
+func findPoller() int {
+	for _, fd := range watchdog.Numbers(descriptors) {
+		if target, _ := os.Readlink(descriptors + "/" + strconv.Itoa(fd)); target == "anon_inode:[eventpoll]" {
+			return fd
+		}
+	}
+	return -1
+}
+
+// tick runs when all other goroutines are blocked, except those whose timers are due with it.
+func tick() {
+	clock.Lock()
+	defer clock.Unlock()
+	now := noteProgress()
+	refreshSockets()
+	expirePaces(now)
+	step := idleStep
+	switch {
+	case clock.flights.check(&clock.sockets, now):
+		awaitNetwork()
+		step = minStep // the kernel does not depend on our timers
+	case len(clock.paces) > 0: // the server may wait for a lock whose holder sleeps, so the clock must move
+		step = min(max(awaitNetwork(), minStep), maxStep)
+	}
+	clock.isTickSoon = step <= maxStep
+	clock.tick.Reset(step)
+}
+
+// tickSoon makes the next tick precede any long jump. The caller holds the lock.
+func tickSoon() {
+	if !clock.isTickSoon {
+		clock.isTickSoon = true
+		clock.tick.Reset(minStep)
+	}
+}
+
+// awaitNetwork waits until a socket has an event for the runtime, for at most realStep. It returns the
+// real time that has passed.
+func awaitNetwork() time.Duration {
+	began := watchdog.Monotonic()
+	watchdog.Poll(realStep, clock.poller)
+	return watchdog.Monotonic() - began
+}
+
+// noteProgress is called after the clock has moved. It returns the real time. The caller holds the lock.
+func noteProgress() time.Duration {
+	useOneProcessor()
+	now := watchdog.Monotonic()
+	clock.real.run(now)
+	return now
+}
+
+// useOneProcessor undoes a call of runtime.GOMAXPROCS by the test or a library.
+func useOneProcessor() {
+	if runtime.GOMAXPROCS(0) != 1 {
+		runtime.GOMAXPROCS(1)
+	}
+}
+
+// Latency lets the time of one request pass. Call it in each operation that an application may repeat
+// without a pause, because such a loop would stop the clock.
+func Latency() {
+	if InBubble() {
+		runtime.Gosched() // with the tag, nothing preempts two goroutines that keep waking each other
+		return
+	}
+	useOneProcessor()
+	time.Sleep(requestTime)
+	clock.Lock()
+	defer clock.Unlock()
+	noteProgress()
+	// The runtime skips its poll while another thread is in one, so it can miss a response. It polls
+	// again at this timer.
+	clock.repoll.Reset(maxStep)
+}

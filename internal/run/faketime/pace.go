@@ -1,0 +1,69 @@
+//go:build faketime && linux && !nonlinux
+
+package faketime
+
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime/watchdog"
+)
+
+// A pace keeps the clock from running faster than real time.
+type pace struct {
+	until          time.Duration // a value of watchdog.Monotonic
+	followsTraffic bool
+	atLimit        func()
+}
+
+// Pace keeps the clock from running faster than real time until end is called. After limit of real
+// time, it ends by itself and calls atLimit, which may be nil.
+func Pace(limit time.Duration, atLimit func()) (end func()) {
+	return (&pace{until: watchdog.Monotonic() + limit, atLimit: atLimit}).begin()
+}
+
+// PaceCalls is Pace for a user's function, which may send many requests on connections that we do not
+// know. Its limit is PaceLimit after the last byte on any TCP connection to another process.
+func PaceCalls(atLimit func()) (end func()) {
+	return (&pace{until: watchdog.Monotonic() + PaceLimit, followsTraffic: true, atLimit: atLimit}).begin()
+}
+
+func (p *pace) begin() (end func()) {
+	if InBubble() {
+		return func() {}
+	}
+	clock.Lock()
+	defer clock.Unlock()
+	refreshSockets()
+	clock.paces[p] = true
+	tickSoon()
+	return func() {
+		clock.Lock()
+		defer clock.Unlock()
+		p.end()
+	}
+}
+
+// end may be called more than once. The caller holds the lock.
+func (p *pace) end() {
+	if clock.paces[p] && len(clock.paces) == 1 {
+		clock.sockets.refresh(true)
+	}
+	delete(clock.paces, p)
+}
+
+// expirePaces ends those that have reached their limit. The caller holds the lock.
+func expirePaces(now time.Duration) {
+	for p := range clock.paces {
+		if now >= p.until && p.followsTraffic {
+			clock.sockets.scan(true)
+			p.until = now + PaceLimit - clock.sockets.sinceOutsideTraffic(PaceLimit)
+		}
+		if now < p.until {
+			continue
+		}
+		p.end()
+		if p.atLimit != nil {
+			go p.atLimit()
+		}
+	}
+}

@@ -1,0 +1,5 @@
+//go:build faketime && linux && !nonlinux && race
+
+package watchdog
+
+const hasRaceDetector = true
