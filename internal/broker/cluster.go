@@ -131,7 +131,7 @@ func build(o Options) (_ *Cluster, err error) {
 	fetchCap := fetchcap.Limits{Max: o.MaxFetchWait, Idle: o.IdleFetchWait}
 	c.Data = dataplane.New(dataplane.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
-		Seed: o.Seed, FetchCap: fetchCap,
+		Seed: o.Seed, FetchCap: fetchCap, Dormancy: c.newDormancy(),
 	})
 	c.Shares = share.New(share.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups,

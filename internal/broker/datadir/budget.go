@@ -108,7 +108,7 @@ func (d *Dir) findExpired(l *LoadedLog, now int64) error {
 			}
 			at := b.MaxTimestamp()
 			if !b.Control() {
-				at += l.Shifts.At(b.BaseOffset())
+				at += l.Shifts.At(b.BaseOffset()) - d.options.ClockLagMs
 			}
 			tooLarge := cfg.RetentionBytes >= 0 && l.size-l.expired-size >= cfg.RetentionBytes
 			tooOld := cfg.RetentionMs >= 0 && b.MaxTimestamp() >= 0 && now-at > cfg.RetentionMs

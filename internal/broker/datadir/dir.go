@@ -43,6 +43,9 @@ var errInUse = errors.New("another fakekafka cluster is using it; stop that clus
 // Options configures a Dir.
 type Options struct {
 	Fsync bool // flush every write to the device
+	// ClockLagMs is how far the broker's clock is behind the one to which the catalog refers. It
+	// converts the shifts and the times of segments, so that records keep their age.
+	ClockLagMs int64
 	// WriteAt replaces (*os.File).WriteAt. Tests use it to simulate a full disk.
 	WriteAt func(f *os.File, b []byte, at int64) (int, error)
 }

@@ -117,6 +117,7 @@ func (l *Log) append(b partitionlog.Batch, shiftMs int64) error {
 			return err
 		}
 	}
+	shiftMs += l.dir.options.ClockLagMs
 	if diff := shiftMs - l.shifts.At(b.BaseOffset()); !b.Control() && max(diff, -diff) > shiftToleranceMs {
 		if n := len(l.shifts); n > 0 && l.shifts[n-1].Offset == b.BaseOffset() { // of a failed append
 			l.shifts = l.shifts[:n-1]

@@ -102,7 +102,8 @@ func (l *Log) stage(files []*SegmentFile) {
 		kept[f] = true
 		info := f.segment.Info()
 		from, to := f.segment.Extent()
-		f.Base, f.Created, f.Modified, f.Jitter = info.Base, info.Created, info.Modified, info.Jitter
+		lag := l.dir.options.ClockLagMs
+		f.Base, f.Created, f.Modified, f.Jitter = info.Base, info.Created+lag, info.Modified+lag, info.Jitter
 		f.Skip = f.Size - int64(to-from)
 		if f.staged != f.SegmentEntry {
 			f.staged = f.SegmentEntry

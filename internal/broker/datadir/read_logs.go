@@ -132,11 +132,13 @@ func (d *Dir) readLog(l *LoadedLog, b Budget, room int64, kept *atomic.Int64) (e
 		}
 		return err
 	}
+	lag := d.options.ClockLagMs
+	shiftAt := func(offset int64) int64 { return l.Shifts.At(offset) - lag }
 	infos := convert(l.Files, func(f *SegmentFile) partitionlog.SegmentInfo {
-		return partitionlog.SegmentInfo{Base: f.Base, Created: f.Created, Modified: f.Modified, Jitter: f.Jitter}
+		return partitionlog.SegmentInfo{Base: f.Base, Created: f.Created - lag, Modified: f.Modified - lag, Jitter: f.Jitter}
 	})
 	var position int64
-	l.leaderEpoch = l.target.Log.RestoreFrom(b.Now, l.Checkpoint.Decode(), infos, l.Shifts.At, func(i int, add func(partitionlog.Batch, bool)) {
+	l.leaderEpoch = l.target.Log.RestoreFrom(b.Now, l.Checkpoint.Decode(), infos, shiftAt, func(i int, add func(partitionlog.Batch, bool)) {
 		read(i, func(batch partitionlog.Batch) error {
 			position += int64(len(batch))
 			keep := position > l.cut

@@ -1,16 +1,25 @@
 package dataplane
 
-import "time"
+import (
+	"time"
 
-// waitCap returns the cap on this fetch's wait, or 0 for none. It is called after the first read.
+	"github.com/fakekafka/fakekafka/internal/broker/fetchcap"
+)
+
+// waitCap returns the cap on this fetch's wait, or 0 for none. It is called after the first read. The wait
+// also ends when the channel is closed, which may be nil.
 //
 // An early empty response is harmless only if the client fetches again. A low-level call sends one
 // fetch and reports an empty response as a timeout.
-func (f *fetchOp) waitCap() time.Duration {
+func (f *fetchOp) waitCap() (time.Duration, <-chan struct{}) {
 	// Only the default cap has an idle value. It spares clients that may not fetch again.
 	isDefault := f.h.FetchCap.Idle > 0
 	if f.follower || (isDefault && !f.r.Session.FetchesAgain(f.member)) {
-		return 0
+		return 0, nil
 	}
-	return f.h.FetchCap.For(f.minBytes, f.empties)
+	limit := f.h.FetchCap.For(f.minBytes, f.empties)
+	if ended := f.h.Dormancy.Of(&f.empties); ended != nil && limit > 0 {
+		return fetchcap.Dormant, ended
+	}
+	return limit, nil
 }

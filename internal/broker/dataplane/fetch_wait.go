@@ -64,7 +64,8 @@ func (f *fetchOp) wait() error {
 }
 
 func (f *fetchOp) waitIn(box *inbox) error {
-	wait, limit := f.maxWait, f.waitCap()
+	wait := f.maxWait
+	limit, capRestored := f.waitCap()
 	if limit > 0 {
 		wait = min(wait, limit)
 	}
@@ -93,6 +94,9 @@ func (f *fetchOp) waitIn(box *inbox) error {
 		f.unlock()
 		select {
 		case <-f.wake:
+		case <-capRestored:
+			f.lock()
+			return nil
 		case <-f.r.Peer.Closing():
 			closing = true
 		case <-f.timer.C:

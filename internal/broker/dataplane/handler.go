@@ -32,6 +32,7 @@ type Deps struct {
 
 	Seed     uint64 // for fetch session IDs
 	FetchCap fetchcap.Limits
+	Dormancy *fetchcap.Dormancy
 }
 
 // Handler serves the APIs that read and write partition logs.

@@ -27,11 +27,14 @@ func (l Limits) For(minBytes int64, recent EmptyResponses) time.Duration {
 }
 
 // EmptyResponses counts the consecutive empty responses of a connection or a share session.
-type EmptyResponses struct{ count int }
+type EmptyResponses struct {
+	count int
+	ended <-chan struct{} // see Dormancy
+}
 
 // Observe counts a response. One with records resets the count.
 func (e *EmptyResponses) Observe(hasRecords bool) {
-	e.count = min(e.count+1, idleAfter)
+	e.count = min(e.count+1, dormantAfter)
 	if hasRecords {
 		e.count = 0
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 func TestCapRisesWhileClientIsIdle(t *testing.T) {
@@ -27,4 +29,26 @@ func TestFetchForMoreThanOneByteIsNotCapped(t *testing.T) {
 	require.Equal(t, time.Second, limits.For(0, EmptyResponses{}))
 	require.Zero(t, limits.For(2, EmptyResponses{}))
 	require.Zero(t, limits.For(2, EmptyResponses{count: idleAfter}))
+}
+
+func TestDormancyLastsUntilAChangeOrARecord(t *testing.T) {
+	var d Dormancy
+	var recent EmptyResponses
+	fetchesUntilDormant := func() (n int) {
+		for ; d.Of(&recent) == nil; n++ {
+			recent.Observe(false)
+		}
+		return n
+	}
+	require.Equal(t, dormantAfter, fetchesUntilDormant())
+	require.Nil(t, (*Dormancy)(nil).Of(&recent))
+
+	ended := d.Of(&recent)
+	require.False(t, concurrent.Closed(ended))
+	d.End()
+	require.True(t, concurrent.Closed(ended))
+	require.Equal(t, dormantAfter-idleAfter, fetchesUntilDormant())
+
+	recent.Observe(true)
+	require.Equal(t, dormantAfter, fetchesUntilDormant())
 }

@@ -23,6 +23,7 @@ type Journal struct {
 	WantedTopics  WantedTopics
 	AutoCreated   TopicLookups // topics that a client's request created
 	Retries       Retries
+	OnChange      func() // if set, it is called for each event that is not routine
 
 	logs  sync.Mutex // guards live and the moves to ended, so that no request is counted twice
 	live  map[*RequestLog]logOrder
@@ -48,6 +49,9 @@ func (j *Journal) Add(e model.Event) { j.AddIn("", e) }
 // AddIn is Add for an event that concerns one scope, although its group and client may not show that.
 func (j *Journal) AddIn(scope string, event model.Event) {
 	e := storedEvent{event, cmp.Or(ScopeOf(event.Group), ScopeOf(event.ClientID), strings.Clone(scope))}
+	if j.OnChange != nil && !Routine(event.Kind) {
+		j.OnChange()
+	}
 	if j.hidden != nil {
 		j.hidden.complete.add(e)
 		if !j.hidden.redact(&e.Event) {

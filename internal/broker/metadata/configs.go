@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -126,8 +126,8 @@ func logConfig(t *config.Topic, d *BrokerConfig) partitionlog.Config {
 
 		MaxDecompressedMessageBytes: int(t.MaxDecompressedMessageBytes),
 	}
-	if bubble.Active() {
-		c.CalendarTime, c.StrictTimestampAfter = bubble.RealNow().UnixMilli(), t.MessageTimestampAfterSet
+	if faketime.IsVirtual() {
+		c.CalendarTime, c.StrictTimestampAfter = faketime.RealNow().UnixMilli(), t.MessageTimestampAfterSet
 	}
 	if t.LogAppendTime {
 		c.TimestampType = partitionlog.LogAppendTime

@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/security/acl"
 )
 
@@ -59,6 +60,9 @@ type Manager struct {
 // component reads the clock.
 func Open(e eventloop.Env, o Options) (_ *Manager, err error) {
 	m := &Manager{Env: e, path: o.Path}
+	if faketime.Enabled && !faketime.InBubble() && !e.Clock.Manual() {
+		o.ClockLagMs = clockLag(o.Path).Milliseconds()
+	}
 	if m.dir, err = datadir.Open(o.Path, o.Options); err != nil {
 		return nil, m.wrap(err)
 	}

@@ -49,6 +49,8 @@ type Conn struct {
 	aheadChan chan Frame // reused for ahead; empty between uses
 	reader    atomic.Int32
 
+	lastArrival time.Time // see passVirtualTime
+
 	cost int // the part of the decoding budget that the current request holds
 
 	state   connState
@@ -183,6 +185,7 @@ func (c *Conn) loop(frame []byte, err error) error {
 			continue
 		}
 		c.state.Store(stateHandling)
+		c.passVirtualTime()
 		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix
 		err := c.server.set.hooks.Serve(c, frame)
 		if err == errUnknownApiVersions {

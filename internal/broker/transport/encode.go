@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // bufferPool holds the buffers for encoding responses. A connection uses one only during a write,
@@ -35,6 +36,7 @@ func (c *Conn) write(a protocol.Response) error {
 		buf := bufferPool.Get().(*[]byte)
 		var err error
 		if *buf, err = c.encode((*buf)[:0], a); err == nil {
+			faketime.NoteTransfer(len(*buf))
 			_, err = c.out.Write(*buf)
 		}
 		if cap(*buf) <= maxPooledBytes {
@@ -58,6 +60,13 @@ func (c *Conn) encode(dst []byte, resp kmsg.Response) ([]byte, error) {
 }
 
 func (c *Conn) writeParts(parts net.Buffers) error {
+	if faketime.Enabled {
+		size := 0
+		for _, part := range parts {
+			size += len(part)
+		}
+		faketime.NoteTransfer(size)
+	}
 	if c.tls != nil {
 		return c.tls.writeParts(parts)
 	}

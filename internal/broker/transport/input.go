@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
@@ -56,6 +57,7 @@ func (in *input) Read(b []byte) (int, error) {
 	}
 	n, err := in.source.read(b)
 	in.bytes.Add(int64(n))
+	faketime.NoteTransfer(n)
 	return n, err
 }
 

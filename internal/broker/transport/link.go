@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // link simulates the network in front of a broker: the latency of responses, and the bandwidth in
@@ -190,6 +191,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
+			faketime.NoteTransfer(len(d.b))
 			if _, err := out.Write(d.b); err != nil {
 				c.Close(err.Error())
 				return

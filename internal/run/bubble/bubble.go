@@ -8,25 +8,13 @@ package bubble
 
 import (
 	"runtime"
-	"syscall"
 	"testing/synctest"
-	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // Active reports whether the calling goroutine is in a bubble.
-func Active() bool {
-	now := time.Now()
-	return now == now.Round(0) // only a bubble's clock has no monotonic reading
-}
-
-// RealNow returns the wall-clock time, also in a bubble.
-func RealNow() time.Time {
-	var tv syscall.Timeval
-	if !Active() || syscall.Gettimeofday(&tv) != nil {
-		return time.Now()
-	}
-	return time.Unix(0, tv.Nano())
-}
+func Active() bool { return faketime.InBubble() }
 
 // EmptyPools drops the items of every sync.Pool. Call it after abandoning a bubble: libraries keep
 // channels in global pools, and using a bubble's channel outside of it ends the program.

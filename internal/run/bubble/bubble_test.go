@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 var quick = limits{interval: 20 * time.Millisecond, clientLock: 40 * time.Millisecond, other: 100 * time.Millisecond, sharedLock: 200 * time.Millisecond}
@@ -29,7 +31,7 @@ func TestActive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		require.True(t, Active())
 		require.NotZero(t, Current())
-		inside = RealNow()
+		inside = faketime.RealNow()
 	})
 	require.WithinRange(t, inside, before.Add(-time.Second), time.Now().Add(time.Second))
 }
@@ -141,7 +143,7 @@ func TestSlowBubblesAreNotReported(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"loop of short waits for a socket": func(t *testing.T) {
 			b := make([]byte, 1)
-			for end := RealNow().Add(slow); RealNow().Before(end); {
+			for end := faketime.RealNow().Add(slow); faketime.RealNow().Before(end); {
 				_, _ = conn.Write(b)
 				_, err := conn.Read(b)
 				require.NoError(t, err)
@@ -151,7 +153,7 @@ func TestSlowBubblesAreNotReported(t *testing.T) {
 			var a account
 			a.mu.Lock()
 			go a.read()
-			for end := RealNow().Add(slow / 4); RealNow().Before(end); {
+			for end := faketime.RealNow().Add(slow / 4); faketime.RealNow().Before(end); {
 			}
 			a.mu.Unlock()
 		},

@@ -3,6 +3,8 @@ package bubble
 import (
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // limits says how long nothing may run in a stalled bubble before it counts as frozen. Nothing
@@ -26,9 +28,21 @@ func (l limits) of(s Snapshot) time.Duration {
 	return l.other
 }
 
+// WatchInRealTime is for a goroutine that watches a bubble from outside. With the build tag faketime,
+// its timers would otherwise expire as soon as the bubble waits for a socket. The tag's clock stands
+// still while a bubble runs, so end moves it, which lets the timeouts in real time expire.
+func WatchInRealTime() (end func()) {
+	endPace := faketime.Pace(time.Hour, nil)
+	return func() {
+		endPace()
+		faketime.Latency()
+	}
+}
+
 // watch returns when done is closed or the bubble is frozen.
 func (l limits) watch(id func() ID, done <-chan struct{}) (s Snapshot, frozenFor time.Duration) {
 	w := watcher{limits: l}
+	defer WatchInRealTime()()
 	for frozenFor == 0 {
 		var started <-chan map[uint64]bool
 		if w.last.stalled() || w.polling > 0 {

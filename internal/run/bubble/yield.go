@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 const (
@@ -22,10 +24,10 @@ const (
 // synctest.Wait meanwhile. Unlike a sleep, it does not move the clock. It costs more than both,
 // because it takes a dump of all goroutines.
 func Yield() bool {
-	id, began := Current(), RealNow()
+	id, began := Current(), faketime.RealNow()
 	for looks := 1; ; looks++ {
 		spin(min(time.Duration(looks*looks)*50*time.Microsecond, lockGrace))
-		s, waited := snapshotOf(id, sharedDump()), RealNow().Sub(began)
+		s, waited := snapshotOf(id, sharedDump()), faketime.RealNow().Sub(began)
 		s.goroutines = slices.DeleteFunc(s.goroutines, goroutine.yields)
 		if len(s.waiting(busy)) == 0 && (len(s.blockers()) == 0 || waited > lockGrace) {
 			return true
@@ -58,9 +60,9 @@ func sharedDump() []goroutine {
 			d.mu.Lock()
 			d.take = nil
 			d.mu.Unlock()
-			began := RealNow()
+			began := faketime.RealNow()
 			all := dump()
-			d.took = min(RealNow().Sub(began), YieldLimit)
+			d.took = min(faketime.RealNow().Sub(began), YieldLimit)
 			return all
 		})
 	}
@@ -73,7 +75,7 @@ func (g goroutine) yields() bool { return strings.Contains(g.stack, "/run/bubble
 
 // spin lets other goroutines run for d of real time. A bubble has no timer for that.
 func spin(d time.Duration) {
-	for began := RealNow(); RealNow().Sub(began).Abs() < d; {
+	for began := faketime.RealNow(); faketime.RealNow().Sub(began).Abs() < d; {
 		runtime.Gosched()
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // notBefore precedes the clock of a synctest bubble, which starts in the year 2000.
@@ -32,7 +32,7 @@ func issue(template *x509.Certificate, issuer *tls.Certificate) (*tls.Certificat
 	template.NotBefore, template.BasicConstraintsValid = notBefore, true
 	template.KeyUsage |= x509.KeyUsageDigitalSignature
 	if template.NotAfter.IsZero() {
-		template.NotAfter = bubble.RealNow().AddDate(10, 0, 0)
+		template.NotAfter = faketime.RealNow().AddDate(10, 0, 0)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Leaf, key.Public(), issuer.PrivateKey)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // This file keeps the generated CA across restarts. Its methods run before clients can connect.
@@ -44,7 +44,7 @@ func (s *Store) ImportCA(data []byte) error {
 	switch {
 	case err != nil || ca.Leaf.CheckSignatureFrom(ca.Leaf) != nil:
 		return errors.New("it does not hold an intact CA certificate with its key")
-	case bubble.RealNow().After(ca.Leaf.NotAfter):
+	case faketime.RealNow().After(ca.Leaf.NotAfter):
 		return fmt.Errorf("%w (%s)", ErrExpired, ca.Leaf.NotAfter.Format(time.DateOnly))
 	}
 	s.ca, s.trusted[0] = &ca, ca.Leaf

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -52,10 +52,17 @@ func NewStore(base *tls.Config, hosts []string) (*Store, error) {
 	return s, nil
 }
 
-// chooseClock uses real time in a bubble if a certificate is not valid yet in its year 2000.
+// chooseClock uses real time if a certificate is not valid yet on a virtual clock.
 func (s *Store) chooseClock() {
-	if bubble.Active() && slices.ContainsFunc(s.trusted, func(c *x509.Certificate) bool { return c.NotBefore.After(time.Now()) }) {
-		s.now = bubble.RealNow
+	for _, c := range s.trusted {
+		if !faketime.IsVirtual() || !c.NotBefore.After(time.Now()) {
+			continue
+		}
+		s.now = faketime.RealNow
+		if faketime.Enabled && faketime.InBubble() && c.NotAfter.Before(faketime.RealNow()) {
+			// The test has probably made it outside the bubble, where the tag's clock is in the past too.
+			s.now = func() time.Time { return c.NotBefore }
+		}
 	}
 	if s.base.Time == nil {
 		s.base.Time = s.now
