@@ -8,6 +8,8 @@ import (
 	"io"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // Connector wraps c, for [database/sql.OpenDB], so that statements and commits are steps. Their names
@@ -44,6 +46,7 @@ type connector struct {
 }
 
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
+	faketime.Latency()
 	err := usable(c.p, c.name)
 	if c.next == nil {
 		err = errors.New("the connector is nil")
@@ -51,6 +54,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("external: Connector %q: %w", c.name, err)
 	}
+	defer core.AwaitServer(c.p, c.name)()
 	next, err := c.next.Connect(ctx)
 	if err != nil {
 		return nil, err
@@ -69,6 +73,7 @@ func (c *connector) Driver() driver.Driver {
 
 func (c *connector) Close() error {
 	if next, ok := c.next.(io.Closer); ok {
+		defer faketime.Pace(faketime.PaceLimit, nil)()
 		return next.Close()
 	}
 	return nil

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 )
 
@@ -73,6 +75,7 @@ func listen(p *fakekafka.Process, name, addr string) (*net.TCPListener, error) {
 	if n, invalid := strconv.ParseUint(port, 10, 16); err != nil || invalid != nil || n == 0 {
 		return nil, errors.New("the address must be HOST:PORT with a port from 1 to 65535, such as 127.0.0.1:5432")
 	}
+	defer core.AwaitServer(p, name)() // for the name server
 	if _, err := net.ResolveTCPAddr("tcp", addr); err != nil {
 		return nil, err
 	}
@@ -103,7 +106,10 @@ func (x *proxy) accept(listener *net.TCPListener) {
 }
 
 func (x *proxy) serve(client *net.TCPConn) {
+	faketime.Latency()
+	connected := core.AwaitServer(x.p, x.name)
 	conn, err := new(net.Dialer).DialContext(x.p.Context(), "tcp", x.target)
+	connected()
 	if err != nil {
 		reset(client)
 		return

@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 const (
@@ -30,6 +31,7 @@ type relay struct {
 	client, server *net.TCPConn
 	ctx            context.Context // ends with the connection or the incarnation
 	cancel         context.CancelFunc
+	pacer          *pacer
 	latest         atomic.Pointer[exchange]
 
 	// Only the goroutine that forwards requests uses these.
@@ -45,7 +47,7 @@ type exchange struct {
 }
 
 func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *relay {
-	r := &relay{p: p, name: name, client: client, server: server}
+	r := &relay{p: p, name: name, client: client, server: server, pacer: newPacer(p, name, server.RemoteAddr())}
 	r.call.Lane = goroutineID() // each connection has its own
 	r.ctx, r.cancel = context.WithCancel(p.Context())
 	return r
@@ -53,8 +55,19 @@ func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *r
 
 func (r *relay) run() {
 	var wg sync.WaitGroup
-	wg.Go(func() { r.forward(r.client, r.server, r.admitRequest) })
-	r.forward(r.server, r.client, r.admitResponse)
+	wg.Go(func() {
+		r.forward(r.client, r.server, func(data []byte) {
+			r.pacer.noteClient()
+			r.admitRequest(data)
+			r.pacer.request(data)
+		})
+	})
+	r.forward(r.server, r.client, func(data []byte) {
+		r.pacer.suspend() // a search may hold the response
+		r.admitResponse()
+		r.pacer.response(data)
+	})
+	r.pacer.close()
 	wg.Wait()
 	r.cancel()
 	_ = r.client.Close()
@@ -71,6 +84,7 @@ func (r *relay) forward(from, to *net.TCPConn, admit func([]byte)) {
 		case r.ctx.Err() != nil || r.p.Context().Err() != nil:
 			err = net.ErrClosed
 		case n > 0:
+			faketime.NoteTransfer(n)
 			_, err = to.Write(buf[:n])
 		case err == io.EOF:
 			_ = to.CloseWrite()
@@ -140,7 +154,7 @@ func (r *relay) step(name string, call core.Call, begun, refused chan<- struct{}
 }
 
 // admitResponse returns when the server's bytes may go to the client or the connection has ended.
-func (r *relay) admitResponse([]byte) {
+func (r *relay) admitResponse() {
 	if e := r.latest.Load(); e != nil && !concurrent.Closed(e.answered) && r.ctx.Err() == nil {
 		close(e.answered)
 		r.await(e.done)

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/external/internal/stepname"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // RoundTripper wraps next, or [http.DefaultTransport] if next is nil, so that each request is a step.
@@ -42,6 +43,7 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 		}
 	}()
 	if err := usable(t.p, t.name); err != nil {
+		faketime.Latency()
 		return nil, fmt.Errorf("external: RoundTripper %q: %w", t.name, err)
 	}
 	if req.URL == nil {
@@ -55,6 +57,7 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 	call.HTTP = true
 	_, err := step(ctx, t.p, name, call, func() (err error) {
 		sent = true
+		defer core.AwaitServer(t.p, name)()
 		resp, err = t.next.RoundTrip(out)
 		return err
 	})
@@ -74,9 +77,9 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 		cancel()
 	case io.ReadWriteCloser: // an upgraded connection, which the context no longer controls
 		stop := context.AfterFunc(t.p.Context(), func() { _ = b.Close() })
-		resp.Body = upgradedBody{body{b, func() { stop(); cancel() }}, b}
+		resp.Body = upgradedBody{body{b, func() { stop(); cancel() }, t}, b}
 	default:
-		resp.Body = body{b, cancel}
+		resp.Body = body{b, cancel, t}
 	}
 	return resp, nil
 }
@@ -92,6 +95,12 @@ func (t *roundTripper) CloseIdleConnections() {
 type body struct {
 	io.ReadCloser
 	cancel context.CancelFunc
+	from   *roundTripper
+}
+
+func (b body) Read(p []byte) (int, error) {
+	defer core.AwaitServer(b.from.p, b.from.name)()
+	return b.ReadCloser.Read(p)
 }
 
 func (b body) Close() error {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // closeLimit bounds the wait for a driver call that ignores the cancellation of its context.
@@ -47,6 +48,7 @@ func (s *session) use(fn func() error) error {
 	if s.ctx.Err() != nil {
 		return driver.ErrBadConn
 	}
+	defer core.AwaitServer(s.p, s.name)()
 	return fn()
 }
 
@@ -113,6 +115,7 @@ func (s *session) close() error {
 			result <- nil
 			return
 		}
+		defer core.AwaitServer(s.p, s.name)()
 		for _, r := range slices.Backward(s.open) {
 			_ = r.release()
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -67,7 +68,8 @@ func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) erro
 //
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the
-// child and the death of the test binary. Exec does not work with [InMemoryNetwork].
+// child and the death of the test binary. Exec does not work with [InMemoryNetwork] or the build tag
+// faketime.
 //
 // On Windows, Stop sends a console break, which Go reports as [os.Interrupt]. It kills the group
 // 2 s later, or at once if the test shares no console with it. That kill does not fail the test.
@@ -77,6 +79,11 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	switch {
 	case command == nil:
 		invalid = errors.New("the function is nil")
+	case faketime.Enabled:
+		invalid = errors.New("a child process cannot share the clock of the build tag faketime; use Go, or run this test without the tag")
+		if k.tb != nil { // each later wait would fail too
+			k.tb.Fatalf("fakekafka: Exec(%q): %v", name, invalid)
+		}
 	case k.InMemory():
 		invalid = errors.New("a child process cannot reach an in-memory network; use Start without InMemoryNetwork(), and no Bubble")
 	}
@@ -145,9 +152,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		return supervisor.Program{}, err
 	}
 	p := &Process{app: a, in: in}
-	if a.k.core.Options.Search != nil {
-		p.processHandle = core.NewProcessHandle(p.step)
-	}
+	p.processHandle = core.NewProcessHandle(a.k.core, p.step)
 	var err error
 	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, in.Crashed); err != nil {
 		return supervisor.Program{}, err
@@ -166,6 +171,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p.announce()
 	return supervisor.Program{
 		Run: func(ctx context.Context) error {
+			a.k.embedded().RestoreFetchCapAt(ctx)
 			if wrap := a.k.core.Options.WrapContext; wrap != nil {
 				ctx = wrap(ctx, a.name)
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
@@ -41,6 +42,7 @@ type Cluster struct {
 	joined        atomic.Int64 // scripted members so far
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
+	began     faketime.Mark
 	lockstep  atomic.Bool // Group.Lockstep was called
 	waits     wait.Runner
 	evictions dataplane.Evictions // of fetch sessions

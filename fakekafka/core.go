@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
@@ -22,7 +23,7 @@ type handle = core.Handle
 
 // newCluster returns the handle of a cluster or a scope. tb is nil outside a test.
 func newCluster(c *core.Cluster, tb testing.TB, skipped *skippedTime) *Cluster {
-	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, helper: noTest{}, skipped: skipped}
+	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, helper: noTest{}, skipped: skipped, began: faketime.NewMark()}
 	c.Test = clusterTest{k}
 	k.waits.Cluster, k.waits.Ended = c, k.endedError
 	if tb != nil {

@@ -58,6 +58,9 @@ const maxTimelines = 8
 // that no failure has shown, unassigned topics, matched records that are uncommitted, and the seed.
 func (k *Cluster) logFailureReport() {
 	k.tb.Helper()
+	if hint := k.began.Unpaced(); hint != "" {
+		k.tb.Log("fakekafka: " + hint)
+	}
 	var ids []string
 	k.core.Backend.Look(func() { ids = k.core.GroupIDs() })
 	// The groups that a failure was about come first.

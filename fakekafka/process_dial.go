@@ -9,6 +9,7 @@ import (
 	"os"
 	"syscall"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 )
 
@@ -17,6 +18,7 @@ import (
 // franz-go and the incarnation's kafka-go clients then get an error that they do not retry, so that
 // a crashed function returns promptly.
 func (p *Process) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	faketime.Latency()
 	if p.Context().Err() != nil {
 		return nil, p.refuseDial(cmp.Or(network, "tcp"))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // External is the API of the steps that [Process.Step] creates in a search. It is no Kafka API, so
@@ -22,19 +23,29 @@ const External API = -2
 //
 // Package [github.com/fakekafka/fakekafka/external] makes steps of SQL statements, HTTP requests
 // and TCP traffic.
-func (p *Process) Step(name string, fn func() error) error { return p.step(name, core.Call{}, fn) }
+//
+// With the build tag faketime, the clock runs no faster than real time during fn.
+func (p *Process) Step(name string, fn func() error) error {
+	if fn == nil {
+		return errors.New("fakekafka: Step: the function is nil")
+	}
+	describe := func() string { return fmt.Sprintf("the step %.100q of process %q", name, p.Name()) }
+	return p.step(name, core.Call{}, func() error {
+		defer p.app.k.core.AwaitCalls(describe)()
+		return fn()
+	})
+}
 
 // processHandle lets package external describe its calls. The alias keeps the field unexported.
 type processHandle = core.ProcessHandle
 
 func (p *Process) step(name string, about core.Call, fn func() error) error {
-	switch {
-	case fn == nil:
-		return errors.New("fakekafka: Step: the function is nil")
-	case p.in.Crashed():
+	if p.in.Crashed() {
+		faketime.Latency()
 		return fmt.Errorf("fakekafka: incarnation %d of process %q has crashed", p.Incarnation(), p.Name())
 	}
 	return p.link.Step(name, fn, func(call func() error) error {
+		defer faketime.Latency()
 		if search := p.app.k.core.Options.Search; search != nil {
 			return search.Step(p, name, about, call)
 		}

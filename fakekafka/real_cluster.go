@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // The realkafka module calls backend.NewOption, so that its releases do not depend on package core.
@@ -66,6 +67,9 @@ func publicCaller() string {
 
 // connect attaches to the real cluster and creates the topics.
 func (k *Cluster) connect() (_ *Cluster, err error) {
+	if faketime.Enabled {
+		return nil, errors.New("fakekafka: a real cluster cannot share the clock of the build tag faketime; remove the tag, or unset FAKEKAFKA_BOOTSTRAP")
+	}
 	skip := func(err error) (*Cluster, error) {
 		if k.tb != nil {
 			k.tb.Skip(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // ReleaseAll ends every pause, isolation, hold and [Group.Lockstep], so that clients can close
@@ -112,12 +113,12 @@ const deadlineMargin = 2 * time.Second
 // discards the test's log. The usual cause is a deferred Close of a client that is paused or held.
 // Shortly before the deadline it fails the test, names the blocks and releases them.
 func (k *Cluster) releaseBeforeDeadline() {
-	at, ok := wait.TestDeadline(k.tb)
+	left, ok := wait.RealTimeLeft(k.tb)
 	if !ok {
 		return
 	}
 	done := make(chan struct{})
-	timer := time.AfterFunc(time.Until(at)-deadlineMargin, func() {
+	stop := faketime.AfterReal(left-deadlineMargin, func() {
 		defer close(done)
 		k.noticeBlockedJoins()
 		blocks := k.activeBlocks()
@@ -137,7 +138,7 @@ func (k *Cluster) releaseBeforeDeadline() {
 	})
 	finishRelease := k.finishRelease
 	k.finishRelease = func() {
-		if !timer.Stop() {
+		if !stop() {
 			<-done
 		}
 		finishRelease()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 )
 
@@ -93,6 +94,9 @@ func (s *suite) explainTime() []string {
 	if p.instances == 0 {
 		return []string{"the first records have not finished"}
 	}
+	if faketime.Enabled { // the profile has virtual times
+		return []string{"with the build tag faketime, only computing and other processes take real time; raise -timeout"}
+	}
 	rounded := func(d time.Duration) time.Duration { return d.Round(time.Second / 10) }
 	lines := []string{fmt.Sprintf("all subtests together may take about %s", s.expectedTime().Round(10*time.Second))}
 	add := func(applies bool, format string, args ...any) {
@@ -117,7 +121,7 @@ func (s *suite) logPace() {
 	const long = time.Minute
 	switch why := s.whyInTurn(); {
 	case !testing.Verbose():
-	case s.expectedTime() >= long || s.profile.waitsForBytes():
+	case !faketime.Enabled && (s.expectedTime() >= long || s.profile.waitsForBytes()):
 		s.t.Log("servicetest: " + strings.Join(s.explainTime(), "\n"))
 	case why != "":
 		s.t.Log("servicetest: the subtests run in turn, because " + why)

@@ -129,7 +129,7 @@ func (s *Service) validateFunctions() error {
 // forCluster calls Reset and Setup, and returns the description of the service on a new cluster.
 func (s Service) forCluster(t testing.TB, k *fakekafka.Cluster) (Service, error) {
 	if s.Reset != nil {
-		s.Reset(t, k)
+		paced(t, k, "Reset", func(t testing.TB) { s.Reset(t, k) })
 	}
 	setup := s.Setup
 	if setup == nil {
@@ -138,7 +138,7 @@ func (s Service) forCluster(t testing.TB, k *fakekafka.Cluster) (Service, error)
 	s.Options, s.Reset, s.Setup = nil, nil, nil
 	own := s
 	own.Skip = slices.Clone(s.Skip)
-	setup(t, k, &own)
+	paced(t, k, "Setup", func(t testing.TB) { setup(t, k, &own) })
 	before, after := reflect.ValueOf(s), reflect.ValueOf(own)
 	for i := range before.NumField() {
 		name := before.Type().Field(i).Name

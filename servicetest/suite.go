@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -27,6 +28,7 @@ import (
 type suite struct {
 	t       *testing.T
 	service Service
+	began   faketime.Mark
 
 	profile  profile
 	known    knowledge
@@ -56,7 +58,7 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 		short = o.WaitLimit
 	}
 	s := &suite{
-		t: t, service: service,
+		t: t, service: service, began: faketime.NewMark(),
 		// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
 		timeouts:         wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)},
 		isCallerParallel: sync.OnceValue(func() bool { return isParallel(t) }),
@@ -206,6 +208,9 @@ func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
 	for _, p := range problems {
 		if sub.event == unusual && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
 			p.Signature = sub.name
+		}
+		if hint := s.began.Unpaced(); hint != "" {
+			p.Facts = slices.Concat([]string{hint}, p.Facts)
 		}
 		text := "servicetest: " + s.report.Add(sub.name, p)
 		if t == s.t {

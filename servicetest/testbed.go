@@ -90,7 +90,10 @@ func (b *testbed) setUp() {
 	b.contract.Ordered = s.Ordered && !b.faults.RejectsOnce() // later writes may overtake the rejected one
 	source := traffic.Source{Input: s.Input, Output: s.Output}
 	if s.Stored != nil {
-		source.Stored = func(i int) (int, int) { return s.Stored(b.t, b.k, i) }
+		source.Stored = func(i int) (got, want int) {
+			paced(b.t, b.k, "Stored", func(t testing.TB) { got, want = s.Stored(t, b.k, i) })
+			return got, want
+		}
 	}
 	b.checker = verdict.New(b.contract)
 	b.observer = traffic.NewObserver(b.t, b.k, s.Group, b.contract, source)
@@ -116,7 +119,8 @@ func (b *testbed) commitFirstOffsets() {
 }
 
 func (b *testbed) start(name string) {
-	app := b.service.Start(b.t, b.k, name)
+	var app *fakekafka.App
+	paced(b.t, b.k, "Start", func(t testing.TB) { app = b.service.Start(t, b.k, name) })
 	if app == nil || app.Process() == nil || app.Process().Name() != name {
 		b.misuse("Service.Start must return the result of k.Go or k.Exec, called with the name %q", name)
 	}

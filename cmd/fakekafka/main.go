@@ -28,9 +28,14 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/repaircmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/servecmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 func main() {
+	if faketime.Enabled {
+		fmt.Fprintln(os.Stderr, "fakekafka: the command cannot share the clock of the build tag faketime with its clients; build it without the tag")
+		os.Exit(console.ExitUsage)
+	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a closed log pipe must not end the broker
 	os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr))
 }

@@ -15,30 +15,28 @@ var ErrUnavailable = errors.New("503 Service Unavailable (injected by explore)")
 // ContentBits is small, so that a report reveals little about the content.
 const ContentBits = 24
 
-// ProcessHandle is embedded in *fakekafka.Process. It is zero outside a search.
-type ProcessHandle struct{ step *stepFunc } // a pointer keeps a Process comparable
+// ProcessHandle is embedded in *fakekafka.Process.
+type ProcessHandle struct {
+	cluster *Cluster
+	step    *stepFunc // a pointer keeps a Process comparable
+}
 
 type stepFunc = func(name string, call Call, fn func() error) error
 
-// NewProcessHandle returns the handle of a process in a search.
-func NewProcessHandle(step stepFunc) ProcessHandle { return ProcessHandle{&step} }
+// NewProcessHandle returns the handle of a process.
+func NewProcessHandle(c *Cluster, step stepFunc) ProcessHandle { return ProcessHandle{c, &step} }
 
-func (h *ProcessHandle) coreStep() *stepFunc { return h.step }
+func (h *ProcessHandle) coreProcess() *ProcessHandle { return h }
 
-type processHolder interface{ coreStep() *stepFunc }
-
-type stepper interface {
-	processHolder
-	Step(name string, fn func() error) error
+type processHolder interface {
+	coreProcess() *ProcessHandle
+	Name() string
 }
 
 // InRun reports whether a search watches the steps of a process.
-func InRun(p processHolder) bool { return p.coreStep() != nil }
+func InRun(p processHolder) bool { return p.coreProcess().cluster.Options.Search != nil }
 
-// Step is fakekafka.Process.Step with a description of the call.
-func Step(p stepper, name string, call Call, fn func() error) error {
-	if InRun(p) {
-		return (*p.coreStep())(name, call, fn)
-	}
-	return p.Step(name, fn)
+// Step is fakekafka.Process.Step with a description of the call. It leaves [AwaitServer] to fn.
+func Step(p processHolder, name string, call Call, fn func() error) error {
+	return (*p.coreProcess().step)(name, call, fn)
 }

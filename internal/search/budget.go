@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 )
 
@@ -35,7 +36,7 @@ func (s *search) stopped(tier int) bool {
 		r.Stopped = s.setting("Scenario.MaxRuns")
 	case !inCore && s.CoreOnly:
 		r.Stopped = s.setting("Scenario.CoreOnly")
-	case (!inCore || s.ownTime) && time.Since(s.began) >= s.MaxTime:
+	case (!inCore || s.ownTime) && faketime.RealSince(s.began) >= s.MaxTime:
 		r.Stopped = s.setting("Scenario.MaxTime")
 	default:
 		return false
@@ -66,18 +67,21 @@ func (s *search) advice() string {
 	if s.report.Stopped != "" {
 		options = append(options, "raise or remove "+s.report.Stopped)
 	}
-	if s.Command == nil && !s.bubble && !s.baseline.ShortTimers {
+	waitsForTimers := s.Command == nil && !s.bubble && !faketime.Enabled
+	if waitsForTimers && !s.baseline.ShortTimers {
 		options = append(options, "connect the clients through the adapters, which shorten their timers (docs/clients.md)")
 	}
-	if s.Parallel == 1 {
+	switch {
+	case faketime.Enabled: // all runs share one processor
+	case s.Parallel == 1:
 		options = append(options, fmt.Sprintf("set %s, if runs share no state", s.setting("Scenario.Parallel")))
-	} else if !s.pace.automatic {
+	case !s.pace.automatic:
 		options = append(options, "raise "+s.setting("Scenario.Parallel"))
 	}
 	if s.report.Tiers[report.Long].Cut > 0 {
 		options = append(options, "set a shorter "+s.setting("Scenario.OutageLimit"))
 	}
-	if s.Command == nil && !s.bubble {
+	if waitsForTimers {
 		options = append(options, "add fakekafka.InMemoryNetwork(), which runs the test in a synctest bubble, if the application needs no sockets")
 	}
 	if core := s.report.Tiers[report.Core]; s.Command == nil {

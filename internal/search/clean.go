@@ -55,7 +55,11 @@ func (s *search) cleanRun() (result, error) {
 	res := s.try(attempt{exact: true})
 	switch {
 	case res.Failure != nil:
-		return res, &CleanError{s.cleanFailure(res), s.finding(res)}
+		text := s.cleanFailure(res)
+		if hint := s.mark.Unpaced(); hint != "" {
+			text += "\nnote: " + hint
+		}
+		return res, &CleanError{text, s.finding(res)}
 	case res.Ending == inject.Cut:
 		return res, fmt.Errorf("inconclusive: the run without faults did not end before %s", s.halted)
 	case res.Ending == inject.Skipped:

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -134,5 +135,5 @@ func (s *search) canRepeat(res result) bool {
 	if res.TimedOut() && !res.inBubble {
 		took = min(took, s.baseline.Took+s.shortWait())
 	}
-	return !s.ownTime || took < max(time.Second, s.MaxTime/10) || time.Since(s.began)+took < s.MaxTime
+	return !s.ownTime || took < max(time.Second, s.MaxTime/10) || faketime.RealSince(s.began)+took < s.MaxTime
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
@@ -105,7 +106,7 @@ func (s *search) start(f *flight, j job, q *queue) {
 	}
 	s.progress(j.tier, f.started, f.started+1+q.len())
 	if f.byTier[j.tier]++; f.byTier[j.tier] == 1 {
-		f.since[j.tier] = time.Now()
+		f.since[j.tier] = faketime.RealNow()
 	}
 	if f.all++; j.slow {
 		f.slow++
@@ -128,7 +129,7 @@ func (s *search) land(f *flight, j job) {
 		f.slow--
 	}
 	if f.byTier[j.tier]--; f.byTier[j.tier] == 0 {
-		s.report.Tiers[j.tier].Elapsed += time.Since(f.since[j.tier])
+		s.report.Tiers[j.tier].Elapsed += faketime.RealSince(f.since[j.tier])
 	}
 }
 
@@ -164,7 +165,7 @@ func (s *search) settle(j job, res result) {
 // settleFailure investigates a failed job. Nothing else may run if it needs replays. If the failure
 // was not the schedule's doing, another run decides.
 func (s *search) settleFailure(one finished) {
-	began, res := time.Now(), one.result
+	began, res := faketime.RealNow(), one.result
 	switch {
 	case s.pace.startOver:
 		return
@@ -191,5 +192,5 @@ func (s *search) settleFailure(one finished) {
 		s.file(found)
 	}
 	s.settle(one.job, res)
-	s.report.Tiers[one.tier].Elapsed += time.Since(began)
+	s.report.Tiers[one.tier].Elapsed += faketime.RealSince(began)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/cause"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
@@ -100,7 +101,7 @@ func (c *settings) processWide(method string) error {
 
 // execute connects one run to its judge and its watcher.
 func (s *search) execute(c *settings, a attempt) result {
-	began, faults, e := time.Now(), a.faults, a.effort
+	began, faults, e := faketime.RealNow(), a.faults, a.effort
 	if !faults.HasKind(schedule.Checkpoint) { // shrinking has removed it
 		e.Checkpoint = 0
 	}
@@ -140,7 +141,7 @@ func (s *search) execute(c *settings, a attempt) result {
 			res.Fired = res.Fired.With(f.Kind)
 		}
 	}
-	res.realTime = time.Since(began)
+	res.realTime = faketime.RealSince(began)
 	s.excuseParking(&res)
 	if res.Failure != nil || (s.clean == nil && len(faults) == 0) {
 		res.evidence = watcher.Evidence()

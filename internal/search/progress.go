@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/cputime"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -16,13 +17,13 @@ const progressInterval = 5 * time.Second
 
 // status shows a line of progress. Only the goroutine that calls the search may use it.
 func (s *search) status(line string) {
-	s.logged = time.Now()
+	s.logged = faketime.RealNow()
 	s.reporter.Progress(line)
 }
 
 // statusIfDue is status for a line that only shows that the search goes on.
 func (s *search) statusIfDue(line string) {
-	if time.Since(s.logged) >= progressInterval {
+	if faketime.RealSince(s.logged) >= progressInterval {
 		s.status(line)
 	}
 }
@@ -45,8 +46,8 @@ func (s *search) progress(tier, done, total int) {
 func (s *search) suggestParallel(left int) {
 	const minElapsed, minLeft = 10 * time.Second, 8
 	serialByDefault := s.Parallel == 1 && !s.ownParallel && s.report.Serial == ""
-	elapsed := time.Since(s.began)
-	if s.suggestedParallel || s.bubble || !serialByDefault || elapsed < minElapsed || left < minLeft {
+	elapsed := faketime.RealSince(s.began)
+	if s.suggestedParallel || s.bubble || faketime.Enabled || !serialByDefault || elapsed < minElapsed || left < minLeft {
 		return
 	}
 	if cpu := cpuUsed(); cpu > 0 && cpu-s.cpuAtStart < elapsed/4 {

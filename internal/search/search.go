@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/cause"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
@@ -66,6 +67,7 @@ type search struct {
 	reporter Reporter
 	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
 	began    time.Time
+	mark     faketime.Mark
 
 	crashesInTrial    bool // see judge.Conditions.Crashes
 	pace              pace
@@ -103,9 +105,9 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 		return nil, err
 	}
 	s := &search{
-		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(), cpuAtStart: cpuUsed(),
+		settings: c, reporter: r, ctx: ctx, began: faketime.RealNow(), logged: faketime.RealNow(), cpuAtStart: cpuUsed(),
 		tried: map[uint64]outcome{}, shortFaults: map[uint64]shortFault{}, live: map[*inject.Run]bool{},
-		followed: map[schedule.Step]bool{},
+		followed: map[schedule.Step]bool{}, mark: faketime.NewMark(),
 	}
 	s.judge = judge.New(c.Promises, s.setting)
 	return s, nil
@@ -165,13 +167,16 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 
 func (s *search) finish() (*report.Report, error) {
 	r := s.report
-	r.Elapsed, r.Stopped = time.Since(s.began), cmp.Or(s.halted, r.Stopped)
+	r.Elapsed, r.Stopped = faketime.RealSince(s.began), cmp.Or(s.halted, r.Stopped)
 	r.ShortFaults = s.shortFaultsText()
 	r.Uncovered = append(r.Uncovered, s.unfollowedWrites()...)
 	if r.Inconclusive {
 		r.Advice = s.advice()
 	}
 	r.Notes = append(r.Notes, s.judge.Notes()...)
+	if hint := s.mark.Unpaced(); hint != "" && len(r.Failures) > 0 {
+		r.Notes = append(r.Notes, hint)
+	}
 	if s.Command != nil {
 		r.Notes = append(r.Notes, s.Command.Notes()...)
 	}

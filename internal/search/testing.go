@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -79,9 +80,8 @@ const deadlineMargin = 3 * time.Second
 
 // BeforeDeadline returns a context that ends shortly before the test's deadline.
 func BeforeDeadline(t testing.TB) (context.Context, context.CancelFunc) {
-	ctx := context.Background()
-	if end, ok := wait.TestDeadline(t); ok {
-		return context.WithDeadline(ctx, end.Add(-min(deadlineMargin, time.Until(end)/2)))
+	if left, ok := wait.RealTimeLeft(t); ok {
+		return faketime.WithRealTimeout(left - min(deadlineMargin, left/2))
 	}
-	return context.WithCancel(ctx)
+	return context.WithCancel(context.Background())
 }

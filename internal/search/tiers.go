@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -176,8 +177,11 @@ func (s *search) combine(singles []successors) {
 // real time, so it is done only if the budget has them left.
 func (s *search) tryFrozen(outages []schedule.Schedule) {
 	length := s.timing.Limits(plan.Effort{Full: true}, &s.baseline).Outage
+	if faketime.Enabled {
+		length = 0 // the outage takes no real time
+	}
 	for _, faults := range outages {
-		if !s.stopped(report.Repeats) && time.Since(s.began)+length <= s.MaxTime {
+		if !s.stopped(report.Repeats) && faketime.RealSince(s.began)+length <= s.MaxTime {
 			s.dispatch(&queue{quick: []job{{tier: report.Long, faults: faults, full: true}}})
 		}
 	}

@@ -1,6 +1,7 @@
 package stepname
 
 import (
+	"math"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -32,11 +33,13 @@ func HTTP(method, path string) string {
 	return clean(method) + " /" + strings.Join(segments, "/")
 }
 
-// httpStream follows the requests of HTTP/1.
+// httpStream follows the requests or a response of HTTP/1.
 type httpStream struct {
 	*Stream
-	length  int64
-	chunked bool
+	length    int64
+	chunked   bool
+	omitsBody bool   // whatever the headers say
+	end       func() // reads what follows the message
 }
 
 var requestLine = regexp.MustCompile(`^([A-Z-]+) (\S+) HTTP/1\.[01]$`)
@@ -56,8 +59,32 @@ func (h *httpStream) request(line string) {
 		path = target.EscapedPath()
 	}
 	h.found(HTTP(match[1], path))
+	h.expect(followHTTP)
+	h.isHead = match[1] == "HEAD"
 	h.length, h.chunked = 0, false
+	h.end = func() { h.readLine(h.request) }
 	h.readLine(h.header)
+}
+
+var statusLine = regexp.MustCompile(`^HTTP/1\.[01] (\d{3})`)
+
+// followHTTP reads a response.
+func followHTTP(c *Conversation) {
+	c.responses.readLine(func(line string) {
+		h := &httpStream{Stream: &c.responses, end: c.complete}
+		switch match := statusLine.FindStringSubmatch(line); {
+		case match == nil || match[1] == "101": // another protocol follows
+			h.giveUp()
+			return
+		case match[1] < "200": // the final response follows
+			h.end = func() { followHTTP(c) }
+		case c.requests.isHead || match[1] == "204" || match[1] == "304":
+			h.omitsBody = true
+		default:
+			h.length = math.MaxInt64 // without a header for it, the body ends with the connection
+		}
+		h.readLine(h.header)
+	})
 }
 
 func (h *httpStream) header(line string) {
@@ -68,8 +95,9 @@ func (h *httpStream) header(line string) {
 		return
 	case line == "":
 		h.skip = h.length
-		h.readLine(h.request)
+		h.end()
 		return
+	case h.omitsBody:
 	case key == "transfer-encoding":
 		h.chunked = true
 	case key == "content-length":

@@ -27,6 +27,7 @@ func (p *postgresStream) startup(head []byte) {
 	case length == 8 && (code == sslRequest || code == gssRequest):
 		p.begun = false // encrypted bytes follow, or a startup message if the server declines
 	case length > 8 && length <= 10000 && (code>>16 == 3 || code == cancelRequest):
+		p.expect(followPostgres)
 		p.statements, p.portals = prepared{}, prepared{}
 		p.skip = int64(length) - 8
 		p.read(5, p.header)
@@ -53,6 +54,7 @@ func (p *postgresStream) message(kind byte, body []byte) {
 	second, _, _ := bytes.Cut(rest, []byte{0})
 	switch kind {
 	case 'Q': // Query
+		p.expect(followPostgres)
 		p.found(SQL(string(first)))
 	case 'P': // Parse
 		p.statements.put(first, SQL(string(second)))
@@ -66,9 +68,24 @@ func (p *postgresStream) message(kind byte, body []byte) {
 		}
 	case 'c': // CopyDone, which makes the rows of a COPY take effect
 		p.found("COPY done")
+	case 'S': // Sync
+		p.expect(followPostgres)
 	case 'F': // FunctionCall
+		p.expect(followPostgres)
 		p.found("function call")
 	}
+}
+
+// followPostgres reads the backend's messages up to ReadyForQuery.
+func followPostgres(c *Conversation) {
+	c.responses.read(5, func(head []byte) {
+		c.responses.skip = int64(binary.BigEndian.Uint32(head[1:])) - 4
+		if head[0] == 'Z' {
+			c.complete()
+		} else {
+			followPostgres(c)
+		}
+	})
 }
 
 // prepared maps the names of statements or portals to the names of their steps.

@@ -16,6 +16,9 @@ type Stream struct {
 	piece  []byte
 	name   string
 	begun  bool
+
+	conversation *Conversation // nil unless the responses are followed too
+	isHead       bool          // the latest request has the HTTP method HEAD
 }
 
 const untilNewline = -1
@@ -89,6 +92,13 @@ func (s *Stream) readLine(handle func(string)) {
 func (s *Stream) found(name string) {
 	if s.name == "" {
 		s.name = name
+	}
+}
+
+// expect notes a request. follow makes the server's Stream read the response.
+func (s *Stream) expect(follow func(*Conversation)) {
+	if s.conversation != nil {
+		s.conversation.expect(follow)
 	}
 }
 

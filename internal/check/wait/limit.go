@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // A limit does not count the time that the broker itself takes, so a wait can outlast it:
@@ -154,14 +155,24 @@ func (l *limit) Err() error {
 
 // beforeDeadline shortens a limit so that a second is left to report a failure.
 func beforeDeadline(tb testing.TB, limit time.Duration) time.Duration {
-	if at, ok := TestDeadline(tb); ok {
+	if at, ok := testDeadline(tb); ok {
 		return min(limit, max(time.Until(at)-time.Second, time.Millisecond))
 	}
 	return limit
 }
 
-// TestDeadline returns when the test binary is killed. A bubble has no such time on its clock.
-func TestDeadline(tb testing.TB) (at time.Time, ok bool) {
+// RealTimeLeft returns the real time until the test binary is killed. It reports false in a bubble
+// and in a run of a search.
+func RealTimeLeft(tb testing.TB) (time.Duration, bool) {
+	if _, isTest := tb.(*testing.T); isTest && faketime.Enabled && !bubble.Active() {
+		return faketime.TimeLeft()
+	}
+	at, ok := testDeadline(tb)
+	return time.Until(at), ok
+}
+
+// testDeadline returns when the test binary is killed. A virtual clock has no such time.
+func testDeadline(tb testing.TB) (at time.Time, ok bool) {
 	t, has := tb.(interface{ Deadline() (time.Time, bool) })
 	if !has || bubble.Active() {
 		return time.Time{}, false

@@ -10,11 +10,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 const (
 	// virtualLimit is the time in a bubble after which a run is stuck.
 	virtualLimit = time.Hour
+	// taggedLimit is the time on the clock of the build tag faketime from which RunTimeout counts that
+	// clock. A stuck run would otherwise compute for all of RunTimeout.
+	taggedLimit = 6 * time.Hour
 	// freezeCheck is how often a slow run is checked for a frozen bubble.
 	freezeCheck = 500 * time.Millisecond
 	// stopGrace is the real time that the processes of a failed run get to stop before they crash.
@@ -27,7 +31,10 @@ func (p *Config) Execute(ctx context.Context) Result {
 	var abandoned atomic.Bool
 	defer abandoned.Store(true)
 	leaked := false
-	began := time.Now()
+	began := faketime.RealNow()
+	if p.Bubble {
+		defer bubble.WatchInRealTime()()
+	}
 	done := start(func() {
 		if p.Bubble {
 			leaked = p.runInBubble(p.TB.(*testing.T), &current, &abandoned)
@@ -37,10 +44,14 @@ func (p *Config) Execute(ctx context.Context) Result {
 		}
 	})
 	elapsed := func() time.Duration {
-		if r := concurrent.Load(&current); r != nil && !p.Bubble {
-			return r.clock.elapsed()
+		r := concurrent.Load(&current)
+		switch {
+		case r == nil || p.Bubble:
+			return faketime.RealSince(began)
+		case faketime.Enabled && r.clock.elapsed() < taggedLimit:
+			return min(r.clock.elapsed(), faketime.RealSince(began))
 		}
-		return time.Since(began)
+		return r.clock.elapsed()
 	}
 	limit := p.RunTimeout
 	if !p.Bubble {
@@ -62,7 +73,7 @@ func (p *Config) Execute(ctx context.Context) Result {
 				// The minutes of an outage can take many real seconds on a busy machine.
 				if at := r.clock.faultProgress(); !at.Equal(progress) {
 					progress = at
-					began = time.Now()
+					began = faketime.RealNow()
 					last = bubble.Snapshot{}
 					continue
 				}
@@ -88,6 +99,9 @@ func (p *Config) abandon(r *Run, cut bool, last bubble.Snapshot) Result {
 		res.Ending = Cut
 	default:
 		text := fmt.Sprintf("the run is stuck: it did not end within Scenario.RunTimeout (%s)", p.RunTimeout)
+		if faketime.Enabled && !p.Bubble {
+			text += fmt.Sprintf(" of real time, or %s of virtual time", taggedLimit)
+		}
 		if p.Bubble {
 			text += "\nTime in a bubble stands still while a goroutine spins or waits for a socket or a channel made outside." +
 				"\nIf the application has to do that, remove InMemoryNetwork().\n" + clip(last.String())

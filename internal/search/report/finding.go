@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -130,6 +131,9 @@ func (f Finding) testCommand(sh shell.Shell) string {
 		quote = quoteAsNumbers
 	}
 	pattern := "^" + strings.ReplaceAll(quote(f.Test), "/", "$/^") + "$"
+	if faketime.Enabled { // the shell is a POSIX one
+		return "CGO_ENABLED=0 " + sh.WithVariable(ReplayVariable, f.Schedule.String(), "go", "test", "-tags", faketime.Tags(), "-run", pattern)
+	}
 	return sh.WithVariable(ReplayVariable, f.Schedule.String(), "go", "test", "-run", pattern)
 }
 
