@@ -36,6 +36,7 @@ var (
 	// billingTests are the files of quickstart that the docs show. They run with every client's service.
 	billingTests = []string{"service_test.go", "billing_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go", "outage_test.go"}
 
+	virtualTime = flag.Bool("virtual-time", false, "build the tests of the README and the guide with the tag faketime")
 	serviceRuns = flag.Int("service-runs", 1, "how often TestServices runs the tests of each service")
 )
 
@@ -248,10 +249,18 @@ func TestServices(t *testing.T) {
 func goTestAsUser(t *testing.T, dir string, args ...string) string {
 	writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
 	joinWorkspace(t, dir)
-	args = append([]string{"test", "-vet=off", "-ldflags=-s -w"}, args...)
-	out, err := goIn(t, dir, []string{"GOWORK=" + filepath.Join(dir, "go.work")}, args...)
+	out, err := goTestIn(t, dir, args...)
 	require.NoError(t, err, out)
 	return out
+}
+
+// goTestIn runs go test in a module that has joined the workspace, on the clock that -virtual-time selects.
+func goTestIn(t *testing.T, dir string, args ...string) (string, error) {
+	command, env := []string{"test", "-vet=off", "-ldflags=-s -w"}, []string{"GOWORK=" + filepath.Join(dir, "go.work")}
+	if *virtualTime {
+		command, env = append(command, "-tags=faketime", "-exec=env "+manyProcessors), append(env, "CGO_ENABLED=0")
+	}
+	return goIn(t, dir, env, append(command, args...)...)
 }
 
 // guideMain makes the folders of a guide's runs behave like the binary that build returns.

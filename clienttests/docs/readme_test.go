@@ -2,7 +2,6 @@ package docs
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -45,8 +44,7 @@ func TestReadme(t *testing.T) {
 			for _, file := range files {
 				writeFile(t, dir, file[1], strings.ReplaceAll(file[2], c.old, c.new))
 			}
-			env := []string{"GOWORK=" + filepath.Join(dir, "go.work")}
-			out, err := goIn(t, dir, env, "test", "-vet=off", "-ldflags=-s", "-v", "-run", c.test)
+			out, err := goTestIn(t, dir, "-v", "-run", c.test)
 			if c.shown == "" {
 				require.NoError(t, err, out)
 				require.Equal(t, len(files), strings.Count(out, "\n--- PASS"), out)

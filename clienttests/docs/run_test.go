@@ -19,6 +19,8 @@ const (
 	runVariable   = "FAKEKAFKA_DOCS_RUN"        // the index of the run that a child process executes
 	limitVariable = "FAKEKAFKA_DOCS_WAIT_LIMIT" // replaces its WaitLimit
 
+	manyProcessors = "GOMAXPROCS=16" // two would hide most faults of the tag faketime
+
 	concurrentRuns = 16 // runs mostly wait, so -parallel would be too low
 )
 
@@ -100,6 +102,9 @@ func execute(t *testing.T, binary string, i, count int, limit time.Duration, fla
 		"-test.timeout=5m", fmt.Sprint("-test.count=", count))
 	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(os.Environ(), fmt.Sprint(runVariable, "=", i), fmt.Sprint(limitVariable, "=", limit))
+	if *virtualTime {
+		cmd.Env = append(cmd.Env, manyProcessors)
+	}
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }

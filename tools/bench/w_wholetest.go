@@ -10,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // defaultClient is a client library at its default settings or with its adapter. New groups start
@@ -41,7 +43,7 @@ type scenario struct {
 func runScenario(t Target, c defaultClient, m mode, topic string, partitions int, steps func(*scenario, Broker) error) error {
 	s := &scenario{client: c, partitions: partitions, topic: topic, poll: time.Millisecond}
 	o := Opts{Topics: []Topic{{s.topic, partitions}}, Memory: m == bubble}
-	if m == bubble {
+	if m == bubble || faketime.Enabled {
 		s.poll = 250 * time.Millisecond
 	}
 	// fakekafka sets its own KIP-848 interval. kfake's default of 5 s would dominate its row.
@@ -193,7 +195,7 @@ func wWholeTest(t Target) error {
 				}
 			}
 			test := func() error { return runScenario(t, c, m, topic, 4, wholeTest) }
-			began := time.Now()
+			began := faketime.RealNow()
 			if m == bubble {
 				err = inBubble(func() error {
 					defer time.Sleep(2 * time.Minute) // as fakekafka.Bubble does, for goroutines that outlive Close
@@ -203,7 +205,7 @@ func wWholeTest(t Target) error {
 				err = test()
 			}
 			if err == nil {
-				rec{"wholetest", t.Name()}.put(c.name+"/"+string(m), ms(time.Since(began)), "ms", 1)
+				rec{"wholetest", t.Name()}.put(c.name+"/"+string(m), ms(faketime.RealSince(began)), "ms", 1)
 			}
 			return err
 		}))

@@ -4,6 +4,7 @@ package services
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+var virtualTime = flag.Bool("virtual-time", false, "build the services with the tag faketime")
+
 // A bug replaces text that occurs once in service.go.
 type bug struct {
 	Name, Replace, With string
@@ -27,6 +30,9 @@ type bug struct {
 func TestBugs(t *testing.T) {
 	var building sync.Mutex // a build would slow the other tests down
 	for _, service := range []string{"ledger", "batcher", "transactor", "enricher", "archiver"} {
+		if service == "ledger" && *virtualTime { // it is a child process
+			continue
+		}
 		text, err := os.ReadFile(filepath.Join(service, "testdata", "bugs.json"))
 		require.NoError(t, err)
 		var bugs []bug
@@ -39,7 +45,11 @@ func TestBugs(t *testing.T) {
 					defer building.Unlock()
 					return b.build(t, service)
 				}()
-				out, err := exec.Command(binary, "-test.v", "-test.timeout=10m").CombinedOutput()
+				cmd := exec.Command(binary, "-test.v", "-test.timeout=10m")
+				if *virtualTime {
+					cmd.Env = append(os.Environ(), "GOMAXPROCS=16")
+				}
+				out, err := cmd.CombinedOutput()
 				t.Logf("%s", out)
 				require.Equal(t, b.Survives, err == nil, "whether the bug survives")
 				require.True(t, regexp.MustCompile(b.Want).Match(out), "the output does not match %q", b.Want)
@@ -57,7 +67,13 @@ func (b bug) build(t *testing.T, service string) string {
 	require.Equal(t, 1, strings.Count(string(source), b.Replace))
 	require.NoError(t, os.WriteFile(mutant, []byte(strings.Replace(string(source), b.Replace, b.With, 1)), 0o600))
 	require.NoError(t, os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace":{%q:%q}}`, original, mutant), 0o600))
-	out, err := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-tags=long,postgres", "-overlay", overlay, "-o", binary, "./"+service).CombinedOutput()
+	tags, env := "-tags=long,postgres", os.Environ()
+	if *virtualTime {
+		tags, env = tags+",faketime", append(env, "CGO_ENABLED=0")
+	}
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", tags, "-overlay", overlay, "-o", binary, "./"+service)
+	cmd.Env = env
+	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return binary
 }

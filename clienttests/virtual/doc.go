@@ -1,0 +1,3 @@
+// Package virtual tests the build tag faketime from outside: it builds the tests in the folder tagged
+// with the tag, runs them, and checks their output. "bash .ci/run virtual" runs both packages.
+package virtual

@@ -1,0 +1,113 @@
+//go:build faketime
+
+package tagged
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"runtime"
+	"syscall"
+	"testing"
+	"time"
+
+	kafkago "github.com/segmentio/kafka-go"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+)
+
+func TestLoopsOfRequestsMoveTheClock(t *testing.T) {
+	k := fakekafka.Start(t)
+	c, p := rawclient.Dial(t, k.Bootstrap(), "a"), idleProcess(k)
+	for name, call := range map[string]func(){
+		"metadata": func() { c.Do(kmsg.NewPtrMetadataRequest()) },
+		"fetch":    func() { c.Do(&kmsg.FetchRequest{Version: 4}) },
+		"step":     func() { p.Step("call", func() error { return nil }) },
+	} {
+		for range 1000 {
+			began := time.Now()
+			call()
+			call()
+			require.Positive(t, time.Since(began), name)
+			require.Less(t, time.Since(began), 100*time.Millisecond, name)
+		}
+	}
+}
+
+func TestLargeTransfersReachNoTimeout(t *testing.T) {
+	const size = 16 << 20
+	k := fakekafka.Start(t, fakekafka.Config("message.max.bytes", fmt.Sprint(2*size)))
+	for i := range 10 {
+		topic := fmt.Sprint("large-", i)
+		cl, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()), kgo.ConsumeTopics(topic), kgo.DefaultProduceTopic(topic), kgo.AllowAutoTopicCreation(),
+			kgo.ProducerBatchMaxBytes(2*size), kgo.ProducerBatchCompression(kgo.NoCompression()))
+		require.NoError(t, err)
+		roundTrip := func(size int) time.Duration {
+			began := time.Now()
+			require.NoError(t, cl.ProduceSync(t.Context(), kgo.SliceRecord(make([]byte, size))).FirstErr())
+			require.Len(t, cl.PollFetches(t.Context()).Records(), 1)
+			return time.Since(began)
+		}
+		roundTrip(1)
+		require.Less(t, roundTrip(size), 100*time.Millisecond)
+		cl.Close()
+		k.Topic(topic).Delete()
+	}
+}
+
+// The kernel holds a corked write for 200 ms of real time.
+func TestClockWaitsForTheKernel(t *testing.T) {
+	k := fakekafka.Start(t)
+	dialer := net.Dialer{Control: func(_, _ string, c syscall.RawConn) error {
+		return c.Control(func(fd uintptr) {
+			assert.NoError(t, syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, syscall.TCP_CORK, 1))
+		})
+	}}
+	conn, err := dialer.Dial("tcp", k.Bootstrap())
+	require.NoError(t, err)
+	began := time.Now()
+	rawclient.New(t, conn, "a").Do(kmsg.NewPtrMetadataRequest())
+	require.LessOrEqual(t, time.Since(began), 1100*time.Millisecond)
+}
+
+func TestMoreProcessorsAreUndone(t *testing.T) {
+	c := rawclient.Dial(t, fakekafka.Start(t).Bootstrap(), "a")
+	runtime.GOMAXPROCS(16)
+	c.Do(kmsg.NewPtrMetadataRequest())
+	require.Equal(t, 1, runtime.GOMAXPROCS(16))
+	time.Sleep(time.Second)
+	require.Equal(t, 1, runtime.GOMAXPROCS(0))
+}
+
+// kafka-go finishes its fetch before it closes, and asks for a wait of 9 s.
+func TestIdleClientFetchesRarelyAndStopsAtOnce(t *testing.T) {
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
+	app := k.Go("a", func(ctx context.Context, p *fakekafka.Process) error {
+		r := kafkago.NewReader(kafkago.ReaderConfig{Brokers: p.Addrs(), GroupID: "g", Topic: "orders"})
+		defer r.Close()
+		_, err := r.ReadMessage(ctx)
+		return err
+	})
+	fetchesIn := func(d time.Duration) int {
+		before := k.Requests(fakekafka.Fetch).Count()
+		time.Sleep(d)
+		return k.Requests(fakekafka.Fetch).Count() - before
+	}
+	time.Sleep(2 * time.Minute)
+	require.InDelta(t, 5, fetchesIn(10*time.Second), 1)
+	k.Group("g").Rebalance()
+	require.GreaterOrEqual(t, fetchesIn(10*time.Second), 20)
+
+	time.Sleep(2 * time.Minute)
+	for fetchesIn(10*time.Millisecond) == 0 { // until a fetch has just begun
+		continue
+	}
+	began := time.Now()
+	app.Stop()
+	require.Less(t, time.Since(began), time.Second)
+}

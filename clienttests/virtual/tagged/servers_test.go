@@ -1,0 +1,140 @@
+//go:build faketime
+
+package tagged
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/external"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+const limitReached = "the virtual clock stops following real time"
+
+func proxy(t testing.TB, p *fakekafka.Process, server string) string {
+	addr, err := external.Proxy(p, "server", server)
+	require.NoError(t, err)
+	return addr
+}
+
+func TestClockWaitsForAnotherProcess(t *testing.T) {
+	server, redis := startServer(t), startRedis(t)
+	const ping, popFor2s = "*1\r\n$4\r\nPING\r\n", "*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n2\r\n"
+	for name, call := range map[string]func(*fakekafka.Process) error{
+		"Step": func(p *fakekafka.Process) error {
+			return p.Step("call", func() error { return exchange(server, request("/"), "done", timeout) })
+		},
+		"RoundTripper": func(p *fakekafka.Process) error {
+			client := http.Client{Transport: external.RoundTripper(p, "server", new(http.Transport)), Timeout: timeout}
+			resp, err := client.Get("http://" + server)
+			if err == nil {
+				defer resp.Body.Close()
+				_, err = io.ReadAll(resp.Body)
+			}
+			return err
+		},
+		"HTTP": func(p *fakekafka.Process) error { return exchange(proxy(t, p, server), request("/"), "done", timeout) },
+		"Redis": func(p *fakekafka.Process) error {
+			return exchange(proxy(t, p, redis), ping+popFor2s, "*-1\r\n", timeout)
+		},
+		"unknown": func(p *fakekafka.Process) error {
+			return exchange(proxy(t, p, redis), "ping\r\nblpop q 0.01\r\n", "*-1", timeout)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tb := faketb.New(t)
+			k := fakekafka.Start(tb)
+			require.NoError(t, call(idleProcess(k)))
+			time.Sleep(time.Hour)
+			require.NotContains(t, k.Timeline(), limitReached)
+
+			tb.Error("another cause")
+			tb.End()
+			require.NotContains(t, fmt.Sprint(tb.Logs()), "external", "the test already follows that advice")
+		})
+	}
+}
+
+func TestPacingEndsWithoutAResponse(t *testing.T) {
+	server, k := startServer(t), fakekafka.Start(t)
+	p := idleProcess(k)
+	go p.Step("sleep", func() error {
+		time.Sleep(time.Minute)
+		return nil
+	})
+	require.ErrorIs(t, exchange(proxy(t, p, server), request("/hang"), "done", time.Hour), os.ErrDeadlineExceeded)
+	require.Contains(t, k.Timeline(), limitReached+` after 5s, although process "a" still waits for "server"`)
+	require.Contains(t, k.Timeline(), `although the step "sleep" of process "a" has not returned`)
+}
+
+func TestTrafficExtendsThePacingOfAStep(t *testing.T) {
+	server, k := startServer(t), fakekafka.Start(t)
+	require.NoError(t, idleProcess(k).Step("migrate", func() (err error) {
+		for began := faketime.RealNow(); err == nil && faketime.RealSince(began) < faketime.PaceLimit+time.Second; {
+			err = exchange(server, request("/"), "done", timeout)
+		}
+		return err
+	}))
+}
+
+func TestInjectedStallIsNotPaced(t *testing.T) {
+	server := startServer(t)
+	var longest time.Duration
+	explore.Run(t, explore.Scenario{Faults: []explore.Kind{explore.Stall}, StallLimit: time.Minute, MaxFaults: 1, Test: func(t testing.TB, k *fakekafka.Cluster) {
+		began := time.Now()
+		require.NoError(t, exchange(proxy(t, idleProcess(k), server), strings.Replace(request("/"), "GET", "POST", 1), "done", time.Hour))
+		longest = max(longest, time.Since(began))
+		require.NotContains(t, k.Timeline(), limitReached)
+	}})
+	require.Greater(t, longest, 2*faketime.PaceLimit)
+}
+
+func TestFailureNamesAnUnpacedConnection(t *testing.T) {
+	server, tb := startServer(t), faketb.New(t)
+	k := fakekafka.Start(tb)
+	rawclient.Dial(t, k.Bootstrap(), "a")
+	tb.Error(exchange(server, request("/hang"), "done", time.Second))
+	tb.End()
+	require.Contains(t, fmt.Sprint(tb.Logs()), fmt.Sprintf("its own connection to %q;", server))
+}
+
+func TestFunctionsOfAServiceArePaced(t *testing.T) {
+	server := startServer(t)
+	called := map[string]bool{}
+	callOnce := func(t testing.TB, name string) {
+		if !called[name] {
+			called[name] = true
+			call := func() { assert.NoError(t, exchange(server, request("/"), "done", timeout), name) }
+			call()
+			t.Cleanup(call)
+		}
+	}
+	s := service(copyRecord)
+	start := s.Start
+	s.Reset = func(t testing.TB, _ *fakekafka.Cluster) { callOnce(t, "Reset") }
+	s.Setup = func(t testing.TB, _ *fakekafka.Cluster, _ *servicetest.Service) { callOnce(t, "Setup") }
+	s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+		callOnce(t, "Start")
+		return start(t, k, name)
+	}
+	s.Stored = func(t testing.TB, _ *fakekafka.Cluster, _ int) (got, want int) {
+		callOnce(t, "Stored")
+		return 0, 0
+	}
+	servicetest.Run(t, s)
+	require.Len(t, called, 4)
+}
