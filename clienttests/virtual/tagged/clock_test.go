@@ -111,3 +111,27 @@ func TestIdleClientFetchesRarelyAndStopsAtOnce(t *testing.T) {
 	app.Stop()
 	require.Less(t, time.Since(began), time.Second)
 }
+
+// In real time, kafka-go turns a deadline in one second into a wait of 750 ms.
+func TestKafkaGoWaitsWithADeadlineOfOneSecond(t *testing.T) {
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
+	conn, err := kafkago.DialLeader(t.Context(), "tcp", k.Bootstrap(), "orders", 0)
+	require.NoError(t, err)
+	defer conn.Close()
+	k.Topic("orders").Produce(fakekafka.V("first"))
+	defer time.AfterFunc(700*time.Millisecond, func() { k.Topic("orders").Produce(fakekafka.V("second")) }).Stop()
+	for _, want := range []string{"first", "second"} {
+		conn.SetReadDeadline(time.Now().Add(time.Second))
+		m, err := conn.ReadMessage(1 << 10)
+		require.NoError(t, err)
+		require.Equal(t, want, string(m.Value))
+	}
+}
+
+func TestLoopOfEmptyFetchesSlowsDown(t *testing.T) {
+	c, fetches := rawclient.Dial(t, fakekafka.Start(t).Bootstrap(), "a"), 0
+	for began := time.Now(); time.Since(began) < time.Second; fetches++ {
+		c.Do(&kmsg.FetchRequest{Version: 4})
+	}
+	require.Less(t, fetches, 300)
+}

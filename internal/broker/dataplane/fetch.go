@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // This file turns a Fetch request into a list of partitions, and their results into a response.
@@ -56,6 +57,7 @@ type fetchOp struct {
 	activity *ledger.Activity // separate, because the ledger keeps it longer than the connection
 	member   bool             // the connection has fetched for the owner of a partition
 	empties  fetchcap.EmptyResponses
+	spins    int // consecutive fetches that have neither waited nor returned records
 
 	positioned bool // the request may have changed the result of a wait for fetching members
 
@@ -82,6 +84,9 @@ type fetchOp struct {
 func (h *Handler) fetch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.FetchRequest)
 	f := h.newFetchOp(r, req)
+	if faketime.Enabled {
+		f.adaptToVirtualTime()
+	}
 	f.activity.Begin()
 	defer f.finish()
 	id, epoch := req.SessionID, req.SessionEpoch
@@ -128,6 +133,10 @@ func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetc
 
 // finish drops the request's references, and keeps the buffers for reuse.
 func (f *fetchOp) finish() {
+	f.spins++
+	if f.bytes > 0 {
+		f.spins = 0
+	}
 	f.activity.End(f.h.Ledger.Seq(), f.bytes > 0, f.maxWait > 0)
 	f.r, f.sessions, f.session, f.own, f.box, f.included = nil, nil, nil, nil, nil, nil
 	if len(f.targets) > 1024 { // do not keep the buffers of a large full fetch for the life of the connection

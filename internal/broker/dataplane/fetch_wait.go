@@ -35,6 +35,7 @@ const shortWait = 200 * time.Millisecond
 // there are enough bytes, or the maximum wait has passed. It returns an error if the connection
 // ends. The caller holds the session's lock, which wait releases while it blocks.
 func (f *fetchOp) wait() error {
+	f.spins = 0
 	if f.session != nil {
 		f.session.waits++
 		f.session.waiter = f

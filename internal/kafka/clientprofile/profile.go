@@ -2,6 +2,7 @@ package clientprofile
 
 import (
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -86,6 +87,17 @@ func (p *Profile) ObserveFetch(req *kmsg.FetchRequest) {
 	case req.Version > lastUnnamedSaramaFetch && req.SessionEpoch == 0:
 		p.loops = !p.named.Has(asksForSessionByDefault)
 	}
+}
+
+// WaitInRealTime returns the wait that the latest fetch would have asked for if computing took time.
+// kafka-go's Conn subtracts one second from the time until its deadline, or a quarter if that time is
+// shorter. On a virtual clock, a deadline in one second is never shorter, and leaves no wait.
+func (p *Profile) WaitInRealTime(asked time.Duration) time.Duration {
+	beganLikeConn := p.listings > 0 || p.pooling == maybePooled // unlike a hand-written request
+	if asked == 0 && p.likeConn && beganLikeConn {
+		return 750 * time.Millisecond
+	}
+	return asked
 }
 
 // FetchesAgain reports whether the client follows an empty response with another fetch. A group
