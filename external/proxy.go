@@ -106,6 +106,7 @@ func (x *proxy) accept(listener *net.TCPListener) {
 }
 
 func (x *proxy) serve(client *net.TCPConn) {
+	faketime.NoteConnection()
 	faketime.Latency()
 	connected := core.AwaitServer(x.p, x.name)
 	conn, err := new(net.Dialer).DialContext(x.p.Context(), "tcp", x.target)

@@ -4,12 +4,14 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+	"io"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // closeLimit bounds the wait for a driver call that ignores the cancellation of its context.
@@ -49,7 +51,12 @@ func (s *session) use(fn func() error) error {
 		return driver.ErrBadConn
 	}
 	defer core.AwaitServer(s.p, s.name)()
-	return fn()
+	err := fn()
+	if err != nil && err != io.EOF {
+		// pgx now cancels the statement in the background, on a new connection.
+		faketime.Pace(time.Millisecond, nil)
+	}
+	return err
 }
 
 // useContext is use for a call that the end of the session must interrupt.

@@ -236,7 +236,7 @@ func TestServices(t *testing.T) {
 				writeFile(t, dir, "quickstart/"+name, text)
 				tests += len(testFunction.FindAllString(text, -1))
 			}
-			out := goTestAsUser(t, dir, "-v", "-timeout=1h", fmt.Sprint("-count=", *serviceRuns), "./quickstart")
+			out := goTestAsUser(t, dir, "-v", "-timeout=2h", fmt.Sprint("-count=", *serviceRuns), "./quickstart")
 			require.Equal(t, tests**serviceRuns, strings.Count(out, "\n--- PASS"), out)
 			require.Equal(t, *serviceRuns*skips, strings.Count(out, "--- SKIP"), out)
 			t.Log(out[strings.LastIndex(out, "\nok")+1:])

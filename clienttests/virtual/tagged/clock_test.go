@@ -19,6 +19,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+	"github.com/fakekafka/fakekafka/servicetest"
 )
 
 func TestLoopsOfRequestsMoveTheClock(t *testing.T) {
@@ -134,4 +135,14 @@ func TestLoopOfEmptyFetchesSlowsDown(t *testing.T) {
 		c.Do(&kmsg.FetchRequest{Version: 4})
 	}
 	require.Less(t, fetches, 300)
+}
+
+func TestServiceThatRaisesTheProcessors(t *testing.T) {
+	s := service(copyRecord)
+	start := s.Start
+	s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+		runtime.GOMAXPROCS(16)
+		return start(t, k, name)
+	}
+	servicetest.Run(t, s)
 }

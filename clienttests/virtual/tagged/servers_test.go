@@ -138,3 +138,14 @@ func TestFunctionsOfAServiceArePaced(t *testing.T) {
 	servicetest.Run(t, s)
 	require.Len(t, called, 4)
 }
+
+func TestPacedConnectionAboveAClosedDescriptorIsNotNamed(t *testing.T) {
+	server, mark := startServer(t), faketime.NewMark()
+	end := faketime.PaceCalls(nil)
+	lower, err := os.Open(os.DevNull)
+	require.NoError(t, err)
+	rawclient.Dial(t, server, "a")
+	lower.Close()
+	end()
+	require.Empty(t, mark.Unpaced())
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
@@ -85,6 +86,7 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 	c.done = c.ctx.Done()
 	if _, tcp := nc.(*net.TCPConn); tcp { // the listener of ListenFunc may hide its socket
 		n.set.usesTCP.Store(true)
+		faketime.NoteConnection()
 	}
 	c.input.init(nc, n.set.Loop.Notify)
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)

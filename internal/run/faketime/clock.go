@@ -26,8 +26,13 @@ const (
 	minStep, maxStep = time.Microsecond, 10 * time.Millisecond
 )
 
-// realStep is the longest real time for which a tick waits.
-const realStep = time.Millisecond
+// These are real times.
+const (
+	// realStep is the longest time for which a tick waits.
+	realStep = time.Millisecond
+	// upkeepInterval is the time between two heartbeats, checks of the real timers, and checks of the heap.
+	upkeepInterval = 10 * time.Millisecond
+)
 
 // clock is the state of the package. It uses timers and no goroutine, which a test's check for leaked
 // goroutines would report.
@@ -38,13 +43,16 @@ var clock struct {
 	repoll     *time.Timer // see Latency
 	poller     int         // the descriptor of the runtime's network poller, or -1
 
-	real    realTimers
-	paces   map[*pace]bool
-	sockets socketTable
-	flights flights
+	nextUpkeep time.Duration // a value of watchdog.Monotonic
+	real       realTimers
+	paces      map[*pace]bool
+	sockets    socketTable
+	flights    flights
 }
 
 func init() {
+	useOneProcessor()
+	ballast = make([]byte, ballastSize)
 	clock.paces = map[*pace]bool{}
 	clock.real.due = map[*func()]time.Duration{}
 	clock.sockets.unpaced = map[string]Mark{}
@@ -103,15 +111,12 @@ func awaitNetwork() time.Duration {
 func noteProgress() time.Duration {
 	useOneProcessor()
 	now := watchdog.Monotonic()
-	clock.real.run(now)
-	return now
-}
-
-// useOneProcessor undoes a call of runtime.GOMAXPROCS by the test or a library.
-func useOneProcessor() {
-	if runtime.GOMAXPROCS(0) != 1 {
-		runtime.GOMAXPROCS(1)
+	if now >= clock.nextUpkeep {
+		clock.nextUpkeep = now + upkeepInterval
+		clock.real.run(now)
+		collectEarly()
 	}
+	return now
 }
 
 // Latency lets the time of one request pass. Call it in each operation that an application may repeat

@@ -22,10 +22,18 @@ func NoteTransfer(n int) {
 	tickSoon()
 }
 
+// NoteConnection is called for each connection that we accept. Its sockets may reuse the descriptors of
+// closed ones, which only a scan notices.
+func NoteConnection() {
+	clock.Lock()
+	defer clock.Unlock()
+	clock.flights.isAnnounced = true
+}
+
 // flights follows the bytes that are between two sockets of this process.
 type flights struct {
 	nextCheck   time.Time // virtual
-	isAnnounced bool
+	isAnnounced bool      // the next check must scan
 
 	received uint64        // by the sockets that were waiting at the latest check
 	since    time.Duration // the real time at which that last changed

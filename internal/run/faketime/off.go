@@ -22,3 +22,4 @@ func (Mark) Unpaced() string                                  { return "" }
 func TimeLeft() (time.Duration, bool)                         { return 0, false }
 func AfterReal(d time.Duration, fn func()) (stop func() bool) { return time.AfterFunc(d, fn).Stop }
 func Tags() string                                            { return "" }
+func NoteConnection()                                         {}

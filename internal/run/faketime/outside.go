@@ -23,6 +23,7 @@ func IsOutside(server net.Addr) bool {
 func NewMark() Mark {
 	clock.Lock()
 	defer clock.Unlock()
+	refreshSockets() // the new test will reuse the descriptors that an earlier one has closed
 	return clock.sockets.scans
 }
 

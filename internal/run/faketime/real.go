@@ -9,21 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/faketime/watchdog"
 )
 
-// realResolution is the precision of realTimers, and the time between two heartbeats.
-const realResolution = 20 * time.Millisecond
-
 // realTimers holds what is due at a real time. Its times are values of watchdog.Monotonic.
 type realTimers struct {
 	timeout watchdog.Timeout
 	due     map[*func()]time.Duration
-	nextRun time.Duration
 }
 
 func (r *realTimers) run(now time.Duration) {
-	if now < r.nextRun {
-		return
-	}
-	r.nextRun = now + realResolution
 	if timeout := r.timeout; timeout.IsOver(now) {
 		r.timeout = watchdog.Timeout{} // the watchdog must not interrupt the stacks
 		go func() {                    // the caller's goroutine may recover from panics

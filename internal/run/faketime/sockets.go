@@ -12,8 +12,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/faketime/watchdog"
 )
 
-const descriptors = "/proc/self/fd"
-
 // A socket is a listener or a connection of this process.
 type socket struct {
 	fd            int
@@ -28,8 +26,9 @@ type socket struct {
 type socketTable struct {
 	byInode   map[uint64]*socket
 	listening map[uint16]bool
-	firstFree int             // the lowest unused descriptor at the latest scan
+	open      descriptorSet
 	unpaced   map[string]Mark // the latest scan in which each server had an unpaced connection
+	wasPaced  bool            // at some time since the latest scan
 	scans     Mark
 }
 
@@ -41,20 +40,13 @@ func refreshSockets() {
 	}
 }
 
-// refresh is a cheaper scan. A new socket takes the lowest unused descriptor, so refresh misses it only
-// if another one was closed meanwhile.
+// refresh is a cheaper scan. It misses a new socket that has taken the descriptor of one that was open
+// at the previous refresh.
 func (t *socketTable) refresh(isPaced bool) {
-	if firstFreeDescriptor() != t.firstFree {
+	t.wasPaced = t.wasPaced || isPaced
+	if t.open.hasGrown() {
 		t.scan(isPaced)
 	}
-}
-
-func firstFreeDescriptor() int {
-	fd, err := unix.FcntlInt(2, unix.F_DUPFD_CLOEXEC, 0)
-	if err == nil {
-		_ = unix.Close(fd)
-	}
-	return fd
 }
 
 // scan updates the table. isPaced reports whether the clock was paced since the latest refresh.
@@ -63,7 +55,8 @@ func (t *socketTable) scan(isPaced bool) {
 	previous := t.byInode
 	t.byInode, t.listening = make(map[uint64]*socket, len(previous)), map[uint16]bool{}
 	var added []*socket
-	for _, fd := range watchdog.Numbers(descriptors) {
+	fds := watchdog.Numbers(descriptors)
+	for _, fd := range fds {
 		var stat unix.Stat_t
 		if unix.Fstat(fd, &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFSOCK {
 			continue
@@ -74,8 +67,8 @@ func (t *socketTable) scan(isPaced bool) {
 			if s == nil {
 				continue
 			}
-			// A refresh may have missed a lower descriptor, so its age is unknown.
-			s.isUnpaced = !isPaced && fd >= t.firstFree
+			mayBeMissed := t.wasPaced && t.open.has(fd) // by a refresh at the end of the pacing
+			s.isUnpaced = !isPaced && !mayBeMissed
 			added = append(added, s)
 		}
 		t.byInode[stat.Ino] = s
@@ -94,7 +87,8 @@ func (t *socketTable) scan(isPaced bool) {
 			t.unpaced[s.server] = t.scans
 		}
 	}
-	t.firstFree = firstFreeDescriptor()
+	t.open.reset(fds)
+	t.wasPaced = false
 }
 
 // findPeers sets the peer or the server of new TCP connections.

@@ -20,6 +20,10 @@ func (s stack) calls(prefixes ...string) bool {
 // never ends, and the runtime counts it as running.
 func (s stack) awaitsSignals() bool { return s.calls("os/signal.signal_recv") }
 
+// awaitsProcessors reports whether the garbage collector waits for another processor, with a timeout
+// that cannot expire.
+func (s stack) awaitsProcessors() bool { return s.calls("runtime.forEachP") && s.isIdle() }
+
 // isIdle reports whether the thread is the runtime's monitor, or waits for another thread.
 func (s stack) isIdle() bool {
 	return s.calls("runtime.sysmon", "runtime.futexsleep", "runtime.notesleep", "runtime.notetsleep", "runtime.usleep")
@@ -27,7 +31,12 @@ func (s stack) isIdle() bool {
 
 // isDeadlocked reports whether the clock has stopped for good, and nothing runs.
 func isDeadlocked(stacks []stack) bool {
-	return slices.ContainsFunc(stacks, stack.awaitsSignals) && !slices.ContainsFunc(stacks, func(s stack) bool { return !s.isIdle() })
+	isCollectorStuck := slices.ContainsFunc(stacks, stack.awaitsProcessors)
+	isWorking := func(s stack) bool {
+		isStuckSweeper := isCollectorStuck && s.calls("runtime.bgsweep")
+		return !s.isIdle() && !isStuckSweeper
+	}
+	return (isCollectorStuck || slices.ContainsFunc(stacks, stack.awaitsSignals)) && !slices.ContainsFunc(stacks, isWorking)
 }
 
 // explainStall returns the notice for a clock that has stopped.
@@ -49,6 +58,8 @@ func causesIn(stacks []stack) (text string) {
 		case s.awaitsSignals():
 			text += "    The program has called signal.Notify or signal.NotifyContext. Move that call to main, or remove the tag.\n" +
 				list("These functions contain such a call:", callsOf("os/signal.Notify", "os/signal.NotifyContext"))
+		case s.awaitsProcessors():
+			text += "    The program has raised GOMAXPROCS, and the garbage collector hangs. Move that call to main, or remove the tag.\n"
 		case s.isIdle():
 		case s.calls("syscall.Syscall", "syscall.RawSyscall"):
 			text += list("A goroutine is in a system call:", s)

@@ -1,0 +1,48 @@
+//go:build faketime && linux && !nonlinux
+
+package faketime
+
+import (
+	"slices"
+
+	"golang.org/x/sys/unix"
+)
+
+const descriptors = "/proc/self/fd"
+
+// A descriptorSet notices new descriptors with one system call: poll reports those that are not open.
+type descriptorSet struct {
+	isOpen []bool // by descriptor
+	polls  []unix.PollFd
+}
+
+func (s *descriptorSet) has(fd int) bool { return fd < len(s.isOpen) && s.isOpen[fd] }
+
+// reset makes the set equal to those of the descriptors that are still open.
+func (s *descriptorSet) reset(fds []int) {
+	const spare = 32 // the kernel assigns the lowest unused number
+	size := slices.Max(append(fds, 0)) + spare
+	s.isOpen, s.polls = make([]bool, size), make([]unix.PollFd, size)
+	for fd := range size {
+		s.polls[fd].Fd = int32(fd)
+	}
+	for _, fd := range fds {
+		s.isOpen[fd] = true
+	}
+	s.hasGrown() // the list includes the descriptor through which it was read
+}
+
+// hasGrown removes the descriptors that have been closed, and reports whether any other has been opened.
+func (s *descriptorSet) hasGrown() (hasGrown bool) {
+	if _, err := unix.Poll(s.polls, 0); err != nil {
+		return true
+	}
+	for fd, p := range s.polls {
+		if p.Revents&unix.POLLNVAL != 0 {
+			s.isOpen[fd] = false
+		} else if !s.isOpen[fd] {
+			hasGrown = true
+		}
+	}
+	return hasGrown
+}
