@@ -45,7 +45,8 @@
 // [Cluster.Go] restarts the worker, which can hide a bug.
 //
 // [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
-// virtual time, and [Cluster.Scope] lets tests share a cluster.
+// virtual time, and [Cluster.Scope] lets tests share a cluster. On Linux, the build tag faketime
+// runs all tests in virtual time; see docs/time.md.
 //
 // Some of the broker's waits are shorter than Kafka's by default. [KafkaTimings] restores them. The
 // adapters kgotest, saramatest and kafkagotest, which are modules under clients/, connect a client
