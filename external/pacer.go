@@ -13,7 +13,7 @@ import (
 
 // responseGap is the longest pause within a response that a pacer allows for if it does not know the
 // protocol. It cannot tell such a pause from the end of the response.
-const responseGap = time.Second
+const responseGap = 3 * time.Second
 
 // A pacer makes the clock of the build tag faketime follow real time while the client of a relay waits
 // for its server. Without the tag it is nil, and its methods do nothing.

@@ -40,7 +40,6 @@ func run(t *testing.T, cmd *exec.Cmd) (string, int) {
 }
 
 func TestRejectedBuilds(t *testing.T) {
-	t.Parallel()
 	for _, c := range []struct{ cgo, args, want string }{
 		{"1", "-tags=faketime ./testdata/minimal", "set CGO_ENABLED=0"},
 		{"1", "-tags=faketime -race ./testdata/minimal", "run once with -race and without the tag"},
@@ -93,7 +92,6 @@ var cases = []struct {
 }
 
 func TestPrograms(t *testing.T) {
-	t.Parallel()
 	binary := build(t, "0", "test", "-c", "-vet=off", "-tags=faketime", "-coverpkg=./testdata/early", "./tagged")
 	subject := func(t *testing.T, name string, flags ...string) (string, int) {
 		cmd := exec.CommandContext(t.Context(), binary, append([]string{"-test.run=^TestSubject$", "-test.timeout=3m"}, flags...)...)

@@ -118,11 +118,11 @@ func serve(*testing.T) {
 // startRedis returns the address of a new Redis server.
 func startRedis(t *testing.T) string {
 	defer faketime.Pace(time.Minute, nil)()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", "127.0.0.2:0") // no other test can take the port on this address
 	require.NoError(t, err)
 	l.Close()
 	addr := l.Addr().(*net.TCPAddr)
-	startChild(t, exec.Command("redis-server", "--bind", "127.0.0.1", "--port", strconv.Itoa(addr.Port), "--save", "", "--dir", t.TempDir()))
+	startChild(t, exec.Command("redis-server", "--bind", addr.IP.String(), "--port", strconv.Itoa(addr.Port), "--save", "", "--dir", t.TempDir()))
 	require.Eventually(t, func() bool { return exchange(addr.String(), "PING\r\n", "PONG", timeout) == nil }, time.Minute, 10*time.Millisecond)
 	return addr.String()
 }

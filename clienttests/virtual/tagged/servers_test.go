@@ -5,6 +5,7 @@ package tagged
 import (
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -85,6 +86,7 @@ func TestTrafficExtendsThePacingOfAStep(t *testing.T) {
 	server, k := startServer(t), fakekafka.Start(t)
 	require.NoError(t, idleProcess(k).Step("migrate", func() (err error) {
 		for began := faketime.RealNow(); err == nil && faketime.RealSince(began) < faketime.PaceLimit+time.Second; {
+			time.Sleep(800 * time.Millisecond) // without an open connection
 			err = exchange(server, request("/"), "done", timeout)
 		}
 		return err
@@ -148,4 +150,22 @@ func TestPacedConnectionAboveAClosedDescriptorIsNotNamed(t *testing.T) {
 	lower.Close()
 	end()
 	require.Empty(t, mark.Unpaced())
+}
+
+// A service may use a pool that Setup has opened.
+func TestConnectionIsNamedAfterItsFirstUnpacedRequest(t *testing.T) {
+	server, mark := startServer(t), faketime.NewMark()
+	end := faketime.PaceCalls(nil)
+	conn, err := net.Dial("tcp", server)
+	require.NoError(t, err)
+	defer conn.Close()
+	io.WriteString(conn, request("/"))
+	end()
+	time.Sleep(time.Second)
+	require.Empty(t, mark.Unpaced())
+
+	io.WriteString(conn, request("/"))
+	time.Sleep(time.Second)
+	conn.Close()
+	require.Contains(t, mark.Unpaced(), server)
 }

@@ -93,7 +93,7 @@ func (p *Profile) ObserveFetch(req *kmsg.FetchRequest) {
 // kafka-go's Conn subtracts one second from the time until its deadline, or a quarter if that time is
 // shorter. On a virtual clock, a deadline in one second is never shorter, and leaves no wait.
 func (p *Profile) WaitInRealTime(asked time.Duration) time.Duration {
-	beganLikeConn := p.listings > 0 || p.pooling == maybePooled // unlike a hand-written request
+	beganLikeConn := p.listings > 0 || p.pooling == maybePooled // unlike most hand-written requests
 	if asked == 0 && p.likeConn && beganLikeConn {
 		return 750 * time.Millisecond
 	}

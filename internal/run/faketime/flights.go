@@ -2,7 +2,11 @@
 
 package faketime
 
-import "time"
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+)
 
 // Linux delivers a small message within the sender's system call. A large one can wait for a timer of
 // the kernel, such as that of a delayed acknowledgement, while both sides are blocked.
@@ -35,7 +39,7 @@ type flights struct {
 	nextCheck   time.Time // virtual
 	isAnnounced bool      // the next check must scan
 
-	received uint64        // by the sockets that were waiting at the latest check
+	position uint64        // of the backlog at the latest check
 	since    time.Duration // the real time at which that last changed
 }
 
@@ -45,18 +49,49 @@ func (f *flights) check(table *socketTable, now time.Duration) bool {
 		return false
 	}
 	f.nextCheck = time.Now().Add(idleStep)
-	if _, isSuspected := table.inFlight(); !isSuspected && !f.isAnnounced {
+	if table.backlog() == (backlog{}) && !f.isAnnounced {
 		return false
 	}
 	table.scan(len(clock.paces) > 0) // a descriptor may have been reused
-	received, isInFlight := table.inFlight()
-	if received != f.received || f.isAnnounced {
-		f.received, f.since = received, now
+	b := table.backlog()
+	hasMoved := b.position != f.position
+	if hasMoved || f.isAnnounced {
+		f.position, f.since = b.position, now
 	}
 	f.isAnnounced = false
-	if !isInFlight || now-f.since > PaceLimit { // a firewall may drop the packets
+	isDue := b.isAwaited && now-f.since < PaceLimit // a firewall may drop the packets
+	if !hasMoved && !isDue {
 		return false
 	}
 	f.nextCheck = time.Time{}
 	return true
+}
+
+// A backlog describes the sockets whose peers have written more than they have received.
+type backlog struct {
+	position uint64 // changes when one of them receives bytes
+	// isAwaited means that one has nothing to read. A reader that leaves bytes unread waits for something
+	// else, such as the end of a pause.
+	isAwaited bool
+}
+
+func (t *socketTable) backlog() (b backlog) {
+	for _, s := range t.byInode {
+		if s.peer != nil && s.fd < s.peer.fd {
+			ours, theirs := s.info(), s.peer.info()
+			b.add(s, &ours, &theirs)
+			b.add(s.peer, &theirs, &ours)
+		}
+	}
+	return b
+}
+
+func (b *backlog) add(s *socket, own, sender *unix.TCPInfo) {
+	isUndelivered := sender.Unacked > 0 && sender.Bytes_sent-sender.Bytes_retrans > own.Bytes_received
+	if own.State != unix.BPF_TCP_ESTABLISHED || (sender.Notsent_bytes == 0 && !isUndelivered) {
+		return
+	}
+	b.position += own.Bytes_received + 1
+	unread, err := unix.IoctlGetInt(s.fd, unix.SIOCINQ)
+	b.isAwaited = b.isAwaited || (err == nil && unread == 0)
 }

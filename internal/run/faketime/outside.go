@@ -23,12 +23,12 @@ func IsOutside(server net.Addr) bool {
 func NewMark() Mark {
 	clock.Lock()
 	defer clock.Unlock()
-	refreshSockets() // the new test will reuse the descriptors that an earlier one has closed
+	clock.sockets.scan(len(clock.paces) > 0) // the new test will reuse the descriptors that an earlier one has closed
 	return clock.sockets.scans
 }
 
 // Unpaced returns a hint for a failed test, or "". It names the other processes to which this one was
-// connected since the mark. It omits the connections that were opened while the clock was paced.
+// connected since the mark. It omits the connections that were used only while the clock was paced.
 func (m Mark) Unpaced() string {
 	clock.Lock()
 	defer clock.Unlock()

@@ -35,6 +35,10 @@ func (p *pace) begin() (end func()) {
 	defer clock.Unlock()
 	refreshSockets()
 	clock.paces[p] = true
+	if !p.followsTraffic {
+		clock.sockets.wrappers++
+		clock.sockets.wasWrapped = true
+	}
 	tickSoon()
 	return func() {
 		clock.Lock()
@@ -45,7 +49,13 @@ func (p *pace) begin() (end func()) {
 
 // end may be called more than once. The caller holds the lock.
 func (p *pace) end() {
-	if clock.paces[p] && len(clock.paces) == 1 {
+	if !clock.paces[p] {
+		return
+	}
+	if !p.followsTraffic {
+		clock.sockets.wrappers--
+	}
+	if len(clock.paces) == 1 {
 		clock.sockets.refresh(true)
 	}
 	delete(clock.paces, p)
@@ -54,9 +64,12 @@ func (p *pace) end() {
 // expirePaces ends those that have reached their limit. The caller holds the lock.
 func expirePaces(now time.Duration) {
 	for p := range clock.paces {
+		if isLong := p.until-now < PaceLimit-time.Second; isLong && p.followsTraffic {
+			clock.sockets.refresh(true) // a connection may be closed again before the limit
+		}
 		if now >= p.until && p.followsTraffic {
 			clock.sockets.scan(true)
-			p.until = now + PaceLimit - clock.sockets.sinceOutsideTraffic(PaceLimit)
+			p.until = now + PaceLimit - clock.sockets.sinceOutsideTraffic()
 		}
 		if now < p.until {
 			continue

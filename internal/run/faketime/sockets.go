@@ -19,20 +19,28 @@ type socket struct {
 	isListener    bool
 	peer          *socket // the other end, if this process has it
 	server        string  // the address, if it leads to another process
-	isUnpaced     bool    // it was opened while nothing paced the clock
+	isUnpaced     bool    // it was opened or used while nothing paced the clock
+	// isWrapped means that package external may have opened it. Drivers ping and close such a connection
+	// in the background, which needs no pacing.
+	isWrapped bool
+	sent      uint64 // bytes to the server at the latest refresh
 }
 
 // A socketTable lists the sockets of this process, including those that only the application knows.
 type socketTable struct {
-	byInode   map[uint64]*socket
-	listening map[uint16]bool
-	open      descriptorSet
-	unpaced   map[string]Mark // the latest scan in which each server had an unpaced connection
-	wasPaced  bool            // at some time since the latest scan
-	scans     Mark
+	byInode    map[uint64]*socket
+	outside    []*socket     // those with a server
+	lastDial   time.Duration // the real time at which a scan has last found a new one
+	listening  map[uint16]bool
+	open       descriptorSet
+	unpaced    map[string]Mark // the latest scan in which each server had an unpaced connection
+	wasPaced   bool            // at some time since the latest scan
+	wrappers   int             // the current calls of Pace, as opposed to PaceCalls
+	wasWrapped bool            // there was one since the latest scan
+	scans      Mark
 }
 
-// refreshSockets notices the connections that are opened while nothing paces the clock. The caller
+// refreshSockets notices the connections that are opened or used while nothing paces the clock. The caller
 // holds the lock.
 func refreshSockets() {
 	if len(clock.paces) == 0 {
@@ -46,6 +54,17 @@ func (t *socketTable) refresh(isPaced bool) {
 	t.wasPaced = t.wasPaced || isPaced
 	if t.open.hasGrown() {
 		t.scan(isPaced)
+	}
+	isSuspected := false
+	for _, s := range t.outside {
+		sent := s.info().Bytes_sent
+		if sent != s.sent && !isPaced && !s.isUnpaced && !s.isWrapped {
+			s.isUnpaced, isSuspected = true, true
+		}
+		s.sent = sent
+	}
+	if isSuspected {
+		t.scan(false) // it drops the socket if its descriptor now belongs to another
 	}
 }
 
@@ -69,6 +88,7 @@ func (t *socketTable) scan(isPaced bool) {
 			}
 			mayBeMissed := t.wasPaced && t.open.has(fd) // by a refresh at the end of the pacing
 			s.isUnpaced = !isPaced && !mayBeMissed
+			s.isWrapped = t.wasWrapped
 			added = append(added, s)
 		}
 		t.byInode[stat.Ino] = s
@@ -82,13 +102,18 @@ func (t *socketTable) scan(isPaced bool) {
 		}
 	}
 	t.findPeers(added)
+	t.outside = nil
 	for _, s := range t.byInode {
-		if s.isUnpaced && s.server != "" {
+		if s.server == "" {
+			continue
+		}
+		t.outside = append(t.outside, s)
+		if s.isUnpaced {
 			t.unpaced[s.server] = t.scans
 		}
 	}
 	t.open.reset(fds)
-	t.wasPaced = false
+	t.wasPaced, t.wasWrapped = false, t.wrappers > 0
 }
 
 // findPeers sets the peer or the server of new TCP connections.
@@ -105,7 +130,8 @@ func (t *socketTable) findPeers(added []*socket) {
 		case peer != nil:
 			s.peer, peer.peer = peer, s
 		case s.remote.IsValid() && !t.listensOn(s.remote) && !t.listensOn(s.local):
-			s.server = s.remote.String()
+			s.server, s.sent = s.remote.String(), s.info().Bytes_sent
+			t.lastDial = watchdog.Monotonic()
 		}
 	}
 }
@@ -149,42 +175,14 @@ func (s *socket) info() unix.TCPInfo {
 	return *info
 }
 
-// inFlight reports whether a socket has nothing to read, although its peer has written more. It also
-// returns the bytes that those sockets have received. A reader that leaves bytes unread waits for
-// something else, such as the end of a pause.
-func (t *socketTable) inFlight() (received uint64, found bool) {
-	for _, s := range t.byInode {
-		if s.peer == nil || s.fd > s.peer.fd {
-			continue
-		}
-		ours, theirs := s.info(), s.peer.info()
-		if s.awaitsBytes(&ours, &theirs) || s.peer.awaitsBytes(&theirs, &ours) {
-			received += ours.Bytes_received + theirs.Bytes_received
-			found = true
-		}
-	}
-	return received, found
-}
-
-func (s *socket) awaitsBytes(own, sender *unix.TCPInfo) bool {
-	isUndelivered := sender.Unacked > 0 && sender.Bytes_sent-sender.Bytes_retrans > own.Bytes_received
-	if own.State != unix.BPF_TCP_ESTABLISHED || (sender.Notsent_bytes == 0 && !isUndelivered) {
-		return false
-	}
-	unread, err := unix.IoctlGetInt(s.fd, unix.SIOCINQ)
-	return err == nil && unread == 0
-}
-
-// sinceOutsideTraffic returns the real time since a byte went to or came from another process, or limit
-// if that is shorter.
-func (t *socketTable) sinceOutsideTraffic(limit time.Duration) time.Duration {
-	for _, s := range t.byInode {
-		if s.server == "" {
-			continue
-		}
+// sinceOutsideTraffic returns the real time since a byte went to or came from another process. For a
+// connection that is closed by now, it counts from its start.
+func (t *socketTable) sinceOutsideTraffic() time.Duration {
+	since := watchdog.Monotonic() - t.lastDial
+	for _, s := range t.outside {
 		if info := s.info(); info.State == unix.BPF_TCP_ESTABLISHED {
-			limit = min(limit, time.Duration(min(info.Last_data_sent, info.Last_data_recv))*time.Millisecond)
+			since = min(since, time.Duration(min(info.Last_data_sent, info.Last_data_recv))*time.Millisecond)
 		}
 	}
-	return limit
+	return since
 }
