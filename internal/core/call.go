@@ -28,10 +28,7 @@ func NewProcessHandle(c *Cluster, step stepFunc) ProcessHandle { return ProcessH
 
 func (h *ProcessHandle) coreProcess() *ProcessHandle { return h }
 
-type processHolder interface {
-	coreProcess() *ProcessHandle
-	Name() string
-}
+type processHolder interface{ coreProcess() *ProcessHandle }
 
 // InRun reports whether a search watches the steps of a process.
 func InRun(p processHolder) bool { return p.coreProcess().cluster.Options.Search != nil }

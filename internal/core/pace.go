@@ -8,8 +8,13 @@ import (
 
 // This file keeps the clock of the build tag faketime from outrunning a server in another process.
 
+type namedProcess interface {
+	processHolder
+	Name() string
+}
+
 // AwaitServer paces the clock while a process waits for the next bytes from the named server.
-func AwaitServer(p processHolder, name string) (end func()) {
+func AwaitServer(p namedProcess, name string) (end func()) {
 	return faketime.Pace(faketime.PaceLimit, func() {
 		p.coreProcess().cluster.notePaceLimit(fmt.Sprintf("process %q still waits for %.100q", p.Name(), name))
 	})
