@@ -14,6 +14,7 @@ require (
 
 require (
 	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 	golang.org/x/text v0.45.0 // indirect
 	software.sslmate.com/src/go-pkcs12 v0.8.0 // indirect
 )
