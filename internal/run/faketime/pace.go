@@ -36,7 +36,6 @@ func (p *pace) begin() (end func()) {
 	refreshSockets()
 	clock.paces[p] = true
 	if !p.followsTraffic {
-		clock.sockets.wrappers++
 		clock.sockets.wasWrapped = true
 	}
 	tickSoon()
@@ -52,13 +51,21 @@ func (p *pace) end() {
 	if !clock.paces[p] {
 		return
 	}
-	if !p.followsTraffic {
-		clock.sockets.wrappers--
-	}
-	if len(clock.paces) == 1 {
+	delete(clock.paces, p)
+	if len(clock.paces) == 0 {
 		clock.sockets.refresh(true)
 	}
-	delete(clock.paces, p)
+}
+
+// isWrapperWaiting reports whether a call of Pace is active, as opposed to one of PaceCalls. The
+// caller holds the lock.
+func isWrapperWaiting() bool {
+	for p := range clock.paces {
+		if !p.followsTraffic {
+			return true
+		}
+	}
+	return false
 }
 
 // expirePaces ends those that have reached their limit. The caller holds the lock.

@@ -35,8 +35,7 @@ type socketTable struct {
 	open       descriptorSet
 	unpaced    map[string]Mark // the latest scan in which each server had an unpaced connection
 	wasPaced   bool            // at some time since the latest scan
-	wrappers   int             // the current calls of Pace, as opposed to PaceCalls
-	wasWrapped bool            // there was one since the latest scan
+	wasWrapped bool            // isWrapperWaiting was true at some time since the latest scan
 	scans      Mark
 }
 
@@ -113,7 +112,7 @@ func (t *socketTable) scan(isPaced bool) {
 		}
 	}
 	t.open.reset(fds)
-	t.wasPaced, t.wasWrapped = false, t.wrappers > 0
+	t.wasPaced, t.wasWrapped = false, isWrapperWaiting()
 }
 
 // findPeers sets the peer or the server of new TCP connections.
