@@ -172,8 +172,8 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	return supervisor.Program{
 		Run: func(ctx context.Context) error {
 			a.k.embedded().RestoreFetchCapAt(ctx)
-			if wrap := a.k.core.Options.WrapContext; wrap != nil {
-				ctx = wrap(ctx, a.name)
+			if h := a.k.core.Options.Harness; h != nil && h.WrapContext != nil {
+				ctx = h.WrapContext(ctx, a.name)
 			}
 			return (*a.run)(ctx, p)
 		},

@@ -36,7 +36,7 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 	}
 	return diagnose.Cluster{
 		Broker: b, InMemory: k.InMemory(), Scope: k.core.Prefix,
-		Searching: k.core.Options.Search != nil || k.core.Options.IntendedRaces,
+		Searching: k.core.Options.Search != nil || k.core.Options.Harness != nil,
 	}
 }
 
@@ -102,7 +102,7 @@ func (g *Group) explain(err error, w diagnose.Wait, hints ...string) error {
 	}
 	w.Group, w.Hints = g.id, hints
 	name := "fakekafka: group " + display.Name(g.id)
-	if g.k.IsReal() || g.k.core.Options.NoTimelines {
+	if g.k.IsReal() || g.k.core.Options.Harness != nil {
 		return g.k.withCauses(fmt.Errorf("%s: %w", name, err), w, g.topics())
 	}
 	if w.For != diagnose.Other && g.k.core.Backend.CheckOpen() == nil {

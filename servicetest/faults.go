@@ -12,7 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
-	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -40,10 +40,13 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 	}
 	f := &faultSearch{suite: s, play: sub.play, known: s.known}
 	c := search.Config{
-		Name: t.Name(), TB: t, Options: s.options(sub), TestOf: f.testOf, Replay: replay, Ordered: s.service.Ordered,
-		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true, NoBubbles: true,
-		Parallel: s.profile.instances, Admit: s.admit, ProcessWide: s.allowProcessWide,
-		MaxFailures: 1, Counts: endsSearch,
+		Name: t.Name(), TB: t, Options: s.options(sub), Replay: replay,
+		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true,
+		Parallel: s.profile.instances, MaxFailures: 1,
+		Harness: search.Harness{
+			TestOf: f.testOf, Ordered: s.service.Ordered, NoBubbles: true,
+			Admit: s.admit, ProcessWide: s.allowProcessWide, Counts: endsSearch,
+		},
 		OutageLimit: max(briefOutage, 3*s.profile.commitLag),
 		RunTimeout:  time.Hour, // each wait has its own limit
 	}
@@ -126,7 +129,7 @@ func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster, faults schedule.Sc
 func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport.Report, err error) outcome {
 	o := outcome{problems: f.problems}
 	other := func(text string) {
-		o.problems = append(o.problems, problemOf(&inject.Message{Text: text}, nil))
+		o.problems = append(o.problems, problemOf(&capture.Message{Text: text}, nil))
 	}
 	if r != nil {
 		for _, found := range r.Failures {
@@ -186,7 +189,7 @@ func (f *faultSearch) coverage(r *searchreport.Report) string {
 // problemOfFinding adds the fault, the cause and the replay to the problem of a failed run.
 func problemOfFinding(f searchreport.Finding) *report.Problem {
 	const rowsBeforeFault = 3
-	p := problemOf(&inject.Message{Site: f.Site, Text: f.Message, Symptom: f.Symptom}, nil)
+	p := problemOf(&capture.Message{Site: f.Site, Text: f.Message, Symptom: f.Symptom}, nil)
 	p.Whole = fmt.Sprintf("%s\nthe steps around the faults:\n%s\nthe log:\n%s\n", p.Whole, f.Timeline, strings.Join(f.Log, "\n"))
 	p.Log = lastLines(f.Log)
 	if len(f.Schedule) == 0 {

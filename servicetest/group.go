@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -15,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -54,7 +53,7 @@ func (b *testbed) awaitFetching() {
 
 // checkLeft notes an instance that has stopped without leaving the group.
 func (b *testbed) checkLeft(name string) {
-	res := inject.Capture{TB: b.t}.Run(func(t testing.TB) { b.g.RequireLeft(t, name) })
+	res := capture.Run(capture.Config{TB: b.t}, func(t *capture.T) { b.g.RequireLeft(t, name) })
 	if res.Failure != nil && !b.hasNoted(verdict.NotLeft) {
 		p := &report.Problem{Kind: verdict.NotLeft}
 		p.SetMessage(res.Failure.Text)

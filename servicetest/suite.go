@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
@@ -75,7 +76,7 @@ func isParallel(t *testing.T) (parallel bool) {
 	return false
 }
 
-// allowProcessWide implements inject.Config.ProcessWide.
+// allowProcessWide implements capture.Config.ProcessWide.
 func (s *suite) allowProcessWide(method string) error {
 	if s.isCallerParallel() {
 		return fmt.Errorf("t.%s affects the whole process, but %s is parallel; remove t.Parallel, or pass the setting to the instance",
@@ -101,7 +102,7 @@ func (s *suite) options(sub subtest, more ...fakekafka.Option) []fakekafka.Optio
 	}
 	rules := core.Set(func(o *core.Options) {
 		o.NoProcessErrors = sub.event != incident
-		o.IntendedRaces, o.NoTimelines = true, true
+		o.Harness = new(core.Harness)
 	})
 	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), rules}, more)
 }
@@ -143,14 +144,14 @@ func (s *suite) run(t *testing.T, sub subtest) {
 // onCluster plays a workload on a new cluster. It keeps all failures from t. With echo, t gets the
 // log.
 func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo bool) outcome {
-	capture := inject.Capture{TB: t, ProcessWide: s.allowProcessWide}
+	config := capture.Config{TB: t, Name: t.Name(), ProcessWide: s.allowProcessWide}
 	if echo {
-		capture.Echo = t.Output()
+		config.Echo = t.Output()
 	}
 	b := s.newTestbed(ctx, s.known)
-	res := capture.Run(func(t testing.TB) {
+	res := capture.Run(config, func(t *capture.T) {
 		k := fakekafka.Start(t, s.options(sub, core.Option(func(o *core.Options) (err error) {
-			o.WrapContext = b.checks.wrap
+			o.Harness.WrapContext = b.checks.wrap
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
 			}
@@ -163,14 +164,14 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		}()
 		b.run(t, k, sub.play)
 	})
-	o := outcome{problems: b.noted, skipped: res.Ending == inject.Skipped, log: res.Logs}
+	o := outcome{problems: b.noted, skipped: res.Skipped, log: res.Log}
 	if res.Failure != nil && !b.wasSkipped { // after a skip, the close of the cluster causes errors
 		o.problems = append(o.problems, problemOf(res.Failure, b.circumstances))
 	}
 	for _, p := range o.problems {
 		if !echo && !p.Kind.AllowsMore() { // only a problem that has ended the run is at the end of the log
-			p.Log = lastLines(res.Logs)
-			p.Whole += "\nthe end of the log:\n" + strings.Join(res.Logs, "\n")
+			p.Log = lastLines(res.Log)
+			p.Whole += "\nthe end of the log:\n" + strings.Join(res.Log, "\n")
 		}
 	}
 	return o
@@ -180,7 +181,7 @@ func lastLines(log []string) []string { return log[max(0, len(log)-report.LogLin
 
 // problemOf returns the problem that a testbed has attached to a failure. For a failure of the
 // cluster or of the user's own code, it completes the circumstances, which may be nil.
-func problemOf(m *inject.Message, circumstances *report.Problem) *report.Problem {
+func problemOf(m *capture.Message, circumstances *report.Problem) *report.Problem {
 	if p, ok := m.Symptom.Detail.(*report.Problem); ok {
 		return new(*p)
 	}

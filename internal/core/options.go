@@ -18,16 +18,13 @@ type Options struct {
 	Broker    broker.Options
 	Connect   backend.Connector // nil: the embedded broker
 	Search    Run               // nil outside a search
+	Harness   *Harness          // nil outside package servicetest
 	NoLeaks   bool
 	Placement partitioner.Partitioner
 	Memory    *memnet.Network // nil: TCP
 	WaitLimit time.Duration
 
 	NoProcessErrors bool
-	IntendedRaces   bool // the order of joins is meant to vary, so no message advises Lockstep
-	NoTimelines     bool // the error of a group does not end with its timeline
-	// WrapContext, if set, replaces the ctx of each incarnation of a process.
-	WrapContext func(ctx context.Context, process string) context.Context
 
 	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given

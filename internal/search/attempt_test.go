@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -13,10 +14,10 @@ import (
 
 func TestRetry(t *testing.T) {
 	faults := schedule.Schedule{{Kind: schedule.Stall}}
-	failure := &inject.Message{Site: "a_test.go:1"}
+	failure := &capture.Message{Site: "a_test.go:1"}
 	ended := func(r inject.Result) result { return result{Result: r} }
 	passed, missed := ended(inject.Result{Fired: faults}), ended(inject.Result{})
-	gaveUp := ended(inject.Result{Fired: faults, Failure: &inject.Message{HeldFor: 4 * time.Second}})
+	gaveUp := ended(inject.Result{Fired: faults, Failure: &capture.Message{HeldFor: 4 * time.Second}})
 	expired := ended(inject.Result{Fired: faults, Failure: failure, Wait: inject.Expired})
 	expiredEarly := expired
 	expiredEarly.limits.Wait = time.Second

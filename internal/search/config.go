@@ -30,6 +30,28 @@ type Config struct {
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// SeparatesRuns is set if the command gives each run its own directory or number.
 	SeparatesRuns bool
+	Harness       Harness
+	// Replay, if it is not empty, is the only schedule to run.
+	Replay schedule.Schedule
+
+	Options    []fakekafka.Option
+	Test       func(testing.TB, *fakekafka.Cluster) // Command.Start replaces it
+	Promises   []judge.Promise
+	HTMLReport string
+
+	Faults                         []schedule.Kind
+	Filter                         func(schedule.Fault) bool
+	MaxFaults, Combinations        int
+	Seed                           uint64
+	Delay, StallLimit, OutageLimit time.Duration
+
+	CoreOnly                       bool
+	MaxRuns, MaxFailures, Parallel int
+	MaxTime, RunTimeout            time.Duration
+}
+
+// Harness is what package servicetest adds to a search.
+type Harness struct {
 	// TestOf, if set, replaces Test for a test that depends on the faults of its run.
 	TestOf func(schedule.Schedule) func(testing.TB, *fakekafka.Cluster)
 	// NoBubbles runs the test in real time even on an in-memory network. Clients that run beside the
@@ -48,23 +70,6 @@ type Config struct {
 	// Unlike a promise of order, it does not stall more writes, because a Produce rarely overtakes
 	// another one.
 	Ordered bool
-	// Replay, if it is not empty, is the only schedule to run.
-	Replay schedule.Schedule
-
-	Options    []fakekafka.Option
-	Test       func(testing.TB, *fakekafka.Cluster) // Command.Start replaces it
-	Promises   []judge.Promise
-	HTMLReport string
-
-	Faults                         []schedule.Kind
-	Filter                         func(schedule.Fault) bool
-	MaxFaults, Combinations        int
-	Seed                           uint64
-	Delay, StallLimit, OutageLimit time.Duration
-
-	CoreOnly                       bool
-	MaxRuns, MaxFailures, Parallel int
-	MaxTime, RunTimeout            time.Duration
 }
 
 // Command is what "fakekafka explore" adds to a search.
@@ -105,7 +110,7 @@ func configure(s Config) (*settings, error) {
 	if _, ok := s.TB.(*testing.T); inMemory && !ok {
 		return nil, fmt.Errorf("InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", s.TB)
 	}
-	c := s.withDefaults(inMemory, inMemory && !s.NoBubbles, brokers)
+	c := s.withDefaults(inMemory, inMemory && !s.Harness.NoBubbles, brokers)
 	if c.bubble {
 		c.realTime = s.withDefaults(true, false, brokers)
 	}
@@ -121,8 +126,8 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	if len(c.Faults) == 0 {
 		c.Faults = schedule.Defaults()
 	}
-	if c.Counts == nil {
-		c.Counts = func(f report.Finding) bool { return f.Confirmed }
+	if c.Harness.Counts == nil {
+		c.Harness.Counts = func(f report.Finding) bool { return f.Confirmed }
 	}
 	c.MaxFaults = cmp.Or(c.MaxFaults, 3)
 	c.Combinations = cmp.Or(c.Combinations, 100)
@@ -134,7 +139,7 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	c.timing = plan.Timing{Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit, InMemory: inMemory, Bubble: bubble}.WithDefaults()
 	c.planner = plan.Options{
 		Faults: c.Faults, Filter: c.Filter, MaxFaults: c.MaxFaults, Combinations: c.Combinations,
-		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, OrderedCalls: s.Ordered,
+		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, OrderedCalls: s.Harness.Ordered,
 	}
 	for _, p := range s.Promises {
 		c.planner.Promised = append(c.planner.Promised, p.Topic)
@@ -149,7 +154,7 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 
 func (s Config) validate() error {
 	switch {
-	case s.Test == nil && s.TestOf == nil && s.Command == nil:
+	case s.Test == nil && s.Harness.TestOf == nil && s.Command == nil:
 		return errors.New("Scenario.Test is nil")
 	case s.Replay.HasKind(schedule.LateInput) && s.StartLate == nil:
 		return fmt.Errorf("%s needs fakekafka explore, with several records from -load", schedule.LateInput)

@@ -34,8 +34,8 @@ var cut = result{Result: inject.Result{Ending: inject.Cut}}
 
 // run executes one attempt, unless the search has halted.
 func (s *search) run(a attempt) result {
-	if s.Admit != nil {
-		defer s.Admit()()
+	if s.Harness.Admit != nil {
+		defer s.Harness.Admit()()
 	}
 	c, ok := s.admit(a)
 	if !ok {
@@ -91,8 +91,8 @@ func (s *search) noteResult(a attempt, res result) {
 // processWide implements inject.Config.ProcessWide.
 func (c *settings) processWide(method string) error {
 	switch {
-	case c.ProcessWide != nil:
-		return c.ProcessWide(method)
+	case c.Harness.ProcessWide != nil:
+		return c.Harness.ProcessWide(method)
 	case c.Parallel > 1:
 		return fmt.Errorf("t.%s affects the whole process and cannot be used with Scenario.Parallel", method)
 	}
@@ -117,8 +117,8 @@ func (s *search) execute(c *settings, a attempt) result {
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout + a.checkPosition, Recovery: c.recovery,
 		ChecksMembers: slices.Contains(c.Faults, schedule.TakePartitions),
 	}
-	if c.TestOf != nil {
-		run.Test = c.TestOf(faults)
+	if c.Harness.TestOf != nil {
+		run.Test = c.Harness.TestOf(faults)
 	}
 	if c.Command != nil {
 		start := c.Command.Start

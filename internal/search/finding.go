@@ -13,7 +13,7 @@ func (s *search) finding(res result) report.Finding {
 	f := report.Finding{
 		Schedule: res.Fired, Site: res.Failure.Site, Message: res.Failure.Text, Timeline: res.Timeline, Log: res.Logs,
 		Signature: res.signature(), Story: res.story(), Test: s.Name, Chart: res.Chart, TimedOut: res.TimedOut(),
-		Symptom: res.Failure.Symptom, Focus: res.Focus,
+		Symptom: res.Failure.Symptom, Focus: res.Focus, Later: res.Later,
 	}
 	if s.Command != nil {
 		f.Command = s.Command.ReplayCommand(f.Schedule.String())

@@ -79,7 +79,7 @@ func (s *search) file(found report.Finding) {
 	s.mu.Lock() // jobs may be running if the failure is known
 	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
-	if s.Counts(found) && (i < 0 || !s.Counts(s.report.Failures[i])) {
+	if s.Harness.Counts(found) && (i < 0 || !s.Harness.Counts(s.report.Failures[i])) {
 		s.confirmed++
 	}
 	if i < 0 {

@@ -66,6 +66,7 @@ var layers = []layer{
 	{"internal", "clusterspec containerhooks kfakehooks"},
 	{"internal/search", "guests promise schedule"},
 	{"internal/search", "plan report"},
+	{"internal/search", "capture"},
 	{"", "external/... web/..."},
 	{"internal/search", "inject"},
 	{"internal/search", "cause judge"},

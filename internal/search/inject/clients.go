@@ -50,7 +50,7 @@ func (in *injector) clientOf(p *fakekafka.Process) *client {
 // inFinalShutdown reports whether a client has no more steps. No later incarnation could recover
 // from a fault there.
 func (in *injector) inFinalShutdown(cl *client) bool {
-	return cl.process.Stopping() || cl.ended() || in.t.ctx.Err() != nil
+	return cl.process.Stopping() || cl.ended() || in.t.Context().Err() != nil
 }
 
 // skipTimeouts expires what ended incarnations have left behind, once a fault has fired.

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 )
 
 const (
@@ -104,20 +105,20 @@ func (p *Config) abandon(r *Run, cut bool, last bubble.Snapshot) Result {
 		}
 		if p.Bubble {
 			text += "\nTime in a bubble stands still while a goroutine spins or waits for a socket or a channel made outside." +
-				"\nIf the application has to do that, remove InMemoryNetwork().\n" + clip(last.String())
+				"\nIf the application has to do that, remove InMemoryNetwork().\n" + capture.Clip(last.String())
 		}
-		res.Failure = &Message{Text: text}
+		res.Failure = &capture.Message{Text: text}
 	}
 	if r == nil {
 		return res
 	}
 	if !p.Bubble { // nothing in a bubble may be touched from outside
 		concurrent.ClosedWithin(start(func() {
-			r.t.cancel()
+			r.t.Cancel()
 			for _, inc := range r.rec.running() {
 				inc.App.Crash()
 			}
-			r.t.cleanUp()
+			r.t.CleanUp()
 		}), stopGrace)
 	}
 	r.data.remove()
@@ -140,8 +141,8 @@ func (p *Config) runInBubble(t *testing.T, current *concurrent.Pointer[Run], aba
 		select {
 		case <-start(r.run):
 		case <-limit.Done():
-			r.t.add(Message{Text: "the run is stuck: it did not end within an hour of virtual time"})
-			concurrent.ClosedWithin(start(r.t.cleanUp), virtualLimit)
+			r.t.Add(capture.Message{Text: "the run is stuck: it did not end within an hour of virtual time"})
+			concurrent.ClosedWithin(start(r.t.CleanUp), virtualLimit)
 			r.data.remove()
 		}
 		cancel()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/guests"
 )
 
@@ -24,7 +25,7 @@ func (h hooks) ShortTimers(p core.Process)                                  { h.
 func (h hooks) Exclusive()                                                  { h.r.rec.noteExclusive() }
 
 // WaitEnded notes how the test's latest wait has ended. The waits after Test are the judge's polls.
-func (h hooks) WaitEnded(expired bool) { h.r.t.waitExpired.Store(expired && !h.r.returned.Load()) }
+func (h hooks) WaitEnded(expired bool) { h.r.t.SetWaitExpired(expired && !h.r.returned.Load()) }
 
 func (h hooks) HasFaults() bool { return len(h.r.Schedule) > 0 }
 
@@ -39,7 +40,7 @@ func (h hooks) HidesGuests(group string) bool {
 	return h.r.faults.hidesGuests && h.r.faults.disturbance.reached(group)
 }
 
-func (h hooks) CalledByTest() bool { return !h.r.returned.Load() && onTestGoroutine() }
+func (h hooks) CalledByTest() bool { return !h.r.returned.Load() && capture.OnTestGoroutine() }
 
 func (h hooks) ScopeEnding(string) { h.r.saveChart() }
 

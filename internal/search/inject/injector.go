@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -14,7 +15,7 @@ import (
 // application, and passes them to the recorder, which names the steps that the faults refer to.
 type injector struct {
 	rec   *recorder
-	t     *runTB
+	t     *capture.T
 	clock *waitClock
 	k     *fakekafka.Cluster // set under mu, before any process starts
 
@@ -50,7 +51,7 @@ type injector struct {
 	stopping    atomic.Int32 // the stops that the test's waits continue for
 }
 
-func newInjector(p *Config, rec *recorder, t *runTB, clock *waitClock) *injector {
+func newInjector(p *Config, rec *recorder, t *capture.T, clock *waitClock) *injector {
 	return &injector{
 		rec: rec, t: t, clock: clock, mu: rec.mu,
 		limits: p.Limits, baseline: p.Baseline, brokers: p.Brokers, anyInstance: p.AnyInstance, bubble: p.Bubble,
@@ -115,7 +116,7 @@ func (in *injector) withdraw(r *request) {
 // succeeded reports whether a call to the cluster worked, and keeps its error from failing the run.
 func (in *injector) succeeded(err error) bool {
 	if err != nil {
-		in.t.retract(err)
+		in.t.Retract(err)
 	}
 	return err == nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -16,7 +17,7 @@ import (
 func (r *Run) Cluster() *fakekafka.Cluster { return r.k }
 
 // Fail fails the run. Failures are grouped by the first line of the text.
-func (r *Run) Fail(m Message) { r.t.add(m) }
+func (r *Run) Fail(m capture.Message) { r.t.Add(m) }
 
 // Note adds an event to the timeline.
 func (r *Run) Note(who, text string) {
@@ -63,7 +64,7 @@ func (r *Run) Pending() schedule.Schedule {
 func (r *Run) Disturbing() bool { return r.faults.disturbance.inProgress() }
 
 // Done is closed when the run has been abandoned.
-func (r *Run) Done() <-chan struct{} { return r.t.ctx.Done() }
+func (r *Run) Done() <-chan struct{} { return r.t.Context().Done() }
 
 // Elapsed returns the time that the run has spent outside faults.
 func (r *Run) Elapsed() time.Duration { return r.clock.elapsed() }
@@ -91,3 +92,10 @@ func (r *Run) Mark() (forget func()) { return r.rec.mark() }
 // Starting returns how many processes have started within some time and have yet to make a step. It
 // must not be called for a run in a bubble.
 func (r *Run) Starting(within time.Duration) int { return r.rec.starting(within) }
+
+// MarkLog makes the run's log show where the faults and restarts of its timeline happened.
+func (r *Run) MarkLog() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rec.trace.mark = r.t.Mark
+}

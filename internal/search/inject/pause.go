@@ -17,7 +17,7 @@ func (in *injector) sleep(cl *client, d time.Duration, wake <-chan struct{}) boo
 		return true
 	case <-wake:
 	case <-cl.process.Context().Done():
-	case <-in.t.ctx.Done():
+	case <-in.t.Context().Done():
 	}
 	return false
 }

@@ -3,6 +3,7 @@ package inject
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -26,9 +27,10 @@ type Result struct {
 	PollFollowed bool
 	Redeployed   bool // the search has stopped a process gracefully
 
-	Failure  *Message // the first one
+	Failure  *capture.Message // the first one
 	Timeline string
 	Logs     []string
+	Later    []string // see capture.Result
 	Focus    report.Focus
 	Chart    []byte
 
@@ -74,8 +76,7 @@ func (r *Run) result() Result {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.t.mu.Lock()
-	defer r.t.mu.Unlock()
+	reported := r.t.Result()
 	res := Result{
 		Baseline:     r.observed(),
 		Fired:        slices.Clone(r.faults.fired),
@@ -88,7 +89,8 @@ func (r *Run) result() Result {
 		Processes:    len(r.rec.latest),
 		PollFollowed: r.faults.failedPolls.followed,
 		Redeployed:   len(r.faults.redeployed) > 0,
-		Logs:         r.t.log.lines(),
+		Logs:         reported.Log,
+		Later:        reported.Later,
 		Chart:        r.chart,
 	}
 	if r.timedOut.Load() {
@@ -102,15 +104,13 @@ func (r *Run) result() Result {
 		res.Ending = Invalid
 	case slices.ContainsFunc(r.faults.redeployed, func(inc *incarnation) bool { return inc.MissedStop() }):
 		res.Ending = Killed
-	case r.t.skipped:
+	case reported.Skipped:
 		res.Ending = Skipped
 	}
-	if len(r.t.failures) > 0 && res.Ending != Invalid && res.Ending != Killed {
-		first := r.t.failures[0]
-		first.err = nil // it may refer to the whole cluster
-		res.Failure = &first
+	if reported.Failure != nil && res.Ending != Invalid && res.Ending != Killed {
+		res.Failure = reported.Failure
 		res.Timeline, res.Focus.Timeline = r.rec.trace.format()
-		res.Focus.Log = r.t.log.focus()
+		res.Focus.Log = reported.Focus
 	}
 	return res
 }

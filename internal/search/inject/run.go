@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -20,7 +21,7 @@ type Run struct {
 	*Config
 	rec      *recorder
 	faults   *injector
-	t        *runTB
+	t        *capture.T
 	k        *fakekafka.Cluster // set before the functions in Begin are called
 	data     dataCopy
 	bubbleID bubble.ID
@@ -31,7 +32,7 @@ type Run struct {
 
 	// mu guards the fields below, and is shared with rec and faults: naming a step, taking its fault
 	// and recording it are one atomic action, and so is a snapshot of the result. Hooks never block
-	// while they hold it, because that would stop the time of a bubble. It is locked before t.mu.
+	// while they hold it, because that would stop the time of a bubble. It is locked before that of t.
 	mu     sync.Mutex
 	behind bool          // see noteBehind
 	judged bool          // NoteTimeout has set behind
@@ -42,7 +43,7 @@ type Run struct {
 // newRun must be called in the run's bubble, if it has one.
 func newRun(p *Config, t testing.TB) *Run {
 	r := &Run{Config: p, bubbleID: bubble.Current(), clock: waitClock{start: time.Now()}}
-	r.t = newRunTB(t, p.Name, p.ProcessWide, &r.clock)
+	r.t = capture.New(capture.Config{TB: t, Name: p.Name, ProcessWide: p.ProcessWide, HeldFor: r.clock.keptWaiting})
 	r.rec = newRecorder(&r.mu, p.Baseline)
 	r.faults = newInjector(p, r.rec, r.t, &r.clock)
 	return r
@@ -53,7 +54,7 @@ func (r *Run) run() {
 	ended := make(chan struct{})
 	defer close(ended)
 	defer r.data.remove()
-	t.run(func() {
+	t.Run(func() {
 		k := fakekafka.Start(t, r.withHooks(r.Options)...)
 		r.k = k
 		r.faults.attach(k, r.Schedule)
@@ -73,7 +74,7 @@ func (r *Run) run() {
 		}()
 		r.Test(t, k)
 		r.returned.Store(true)
-		t.waitExpired.Store(false)
+		t.SetWaitExpired(false)
 		r.mu.Lock()
 		r.took = r.clock.elapsed()
 		r.mu.Unlock()

@@ -6,11 +6,7 @@ import "github.com/fakekafka/fakekafka/fakekafka"
 
 // OnFailure makes the run call fn when it gets its first failure. fn must not use the cluster. It is
 // called again if that failure was retracted.
-func (r *Run) OnFailure(fn func()) {
-	r.t.mu.Lock()
-	defer r.t.mu.Unlock()
-	r.t.onFailure = fn
-}
+func (r *Run) OnFailure(fn func()) { r.t.OnFailure(fn) }
 
 // OnDisconnect makes the run call fn before a fault closes the connection of a request. Call it
 // before any process starts.

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
-	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/promise"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -86,12 +86,12 @@ func (ref *reference) complete(out output) bool {
 
 // violation describes how the output breaks the promise, or returns nil. The first line of its text has
 // no details, because failures are grouped by it.
-func (ref *reference) violation(out output, c comparison) *inject.Message {
+func (ref *reference) violation(out output, c comparison) *capture.Message {
 	records := out.records[ref.Topic]
-	broken := func(how, details string, s symptom.Symptom) *inject.Message {
+	broken := func(how, details string, s symptom.Symptom) *capture.Message {
 		s.Topic = ref.Topic
 		text := fmt.Sprintf("topic %s breaks the promise %s: %s:%s", textfmt.Printable(ref.Topic), ref.Guarantee, how, details)
-		return &inject.Message{Text: text, Symptom: s}
+		return &capture.Message{Text: text, Symptom: s}
 	}
 	if ref.Guarantee == OrderPerKey {
 		if details := ref.Reordered(records); details != "" {

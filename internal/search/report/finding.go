@@ -36,7 +36,8 @@ type Finding struct {
 	Command             []shell.Line // that replays it, if the search is the command's
 	Symptom             symptom.Symptom
 	Focus               Focus
-	Flaky               bool // it is in Report.Flaky
+	Later               []string // the errors and the log after the failure
+	Flaky               bool     // it is in Report.Flaky
 	TimedOut            bool
 	Replays, Reproduced int
 }

@@ -1,4 +1,4 @@
-package inject
+package capture
 
 import (
 	"regexp"
@@ -16,7 +16,17 @@ type Message struct {
 	err     error // set if the failure was reported as a single error value
 	// HeldFor is set if the test's own goroutine reported it after a fault had kept it waiting so long.
 	HeldFor time.Duration
+	// ByUser means that the user's code has reported it, or has called the assertion that did.
+	ByUser bool
 }
+
+// The texts of failures without a message.
+const (
+	calledFail    = "the test called Fail"
+	calledFailNow = "the test called FailNow"
+)
+
+func (m *Message) isBare() bool { return m.Text == calledFail || m.Text == calledFailNow }
 
 var variablePart = regexp.MustCompile(`"(\\.|[^"\\])*"|0x[0-9a-f]+|([0-9.]+([nµm]?s|m|h))+|[0-9]+`)
 

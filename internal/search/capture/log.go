@@ -1,4 +1,4 @@
-package inject
+package capture
 
 import (
 	"slices"
@@ -104,11 +104,4 @@ func (l runLog) lines() []string {
 		return l.last(logUnfaulty)
 	}
 	return append(l.kept, l.last(logBefore)...)
-}
-
-// MarkLog makes the run's log show where the faults and restarts of its timeline happened.
-func (r *Run) MarkLog() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.rec.trace.mark = func(text string, fault bool) { r.t.withLog(func(l *runLog) { l.mark(text, fault) }) }
 }

@@ -1,4 +1,4 @@
-package inject
+package capture
 
 import (
 	"fmt"
@@ -6,9 +6,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 func count(l *runLog, from, to int) {
@@ -56,29 +53,13 @@ func TestLogIsBounded(t *testing.T) {
 	require.Less(t, cap(l.partial)+cap(l.recent), 10_000)
 }
 
-func TestTimelineWithoutAFaultShowsItsStartAndEnd(t *testing.T) {
-	var tr trace
-	for i := range 100 {
-		tr.addStep(schedule.Step{Process: "w", API: fakekafka.Produce, Occurrence: i + 1}, "", false)
-	}
-	text, _ := tr.format()
-	for _, want := range []string{" 1st Produce", " 10th Produce", "… 70 steps", " 81st Produce", " 100th Produce"} {
-		require.Contains(t, text, want)
-	}
-}
-
 func TestFocusIsTheLineOfTheFirstFault(t *testing.T) {
-	var tr trace
 	var l runLog
 	for i := range 100 {
-		tr.addStep(schedule.Step{Process: "w", API: fakekafka.Produce, Occurrence: i + 1}, "", false)
 		l.add("line")
 		if i == 40 || i == 80 {
-			tr.add("w", fmt.Sprint("fault ", i), true)
 			l.mark(fmt.Sprint("fault ", i), true)
 		}
 	}
-	text, focus := tr.format()
-	require.Contains(t, strings.Split(text, "\n")[focus], "fault 40")
 	require.Contains(t, l.lines()[l.focus()], "fault 40")
 }

@@ -1,0 +1,11 @@
+package core
+
+import "context"
+
+// Harness has what package servicetest adds to one cluster. That package prints its own timelines,
+// and varies the order of joins on purpose. Errors therefore have no timeline and do not advise
+// Lockstep.
+type Harness struct {
+	// WrapContext, if set, replaces the ctx of each incarnation of a process.
+	WrapContext func(ctx context.Context, process string) context.Context
+}
