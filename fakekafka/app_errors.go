@@ -23,5 +23,8 @@ func NoProcessErrors() Option {
 
 // errorsFail reports whether NoProcessErrors applies now. A closed cluster causes errors by itself.
 func (k *Cluster) errorsFail() bool {
+	if h := k.core.Options.Harness; h != nil && h.AcceptsErrors.Load() {
+		return false
+	}
 	return k.core.Options.NoProcessErrors && !k.hasFaults() && k.core.Backend.CheckOpen() == nil
 }

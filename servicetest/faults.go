@@ -23,8 +23,8 @@ import (
 // A faultSearch is the subtest Faults. A problem that loses nothing neither ends one of its runs nor
 // the search, so that it cannot hide a loss.
 type faultSearch struct {
-	suite *suite
-	play  func(*testbed)
+	suite   *suite
+	subtest subtest
 
 	mu       sync.Mutex
 	known    knowledge // the first run adds to it
@@ -38,9 +38,9 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 	if err != nil {
 		t.Fatalf("servicetest: %v", err)
 	}
-	f := &faultSearch{suite: s, play: sub.play, known: s.known}
+	f := &faultSearch{suite: s, subtest: sub, known: s.known}
 	c := search.Config{
-		Name: t.Name(), TB: t, Options: s.options(sub), Replay: replay,
+		Name: t.Name(), TB: t, Options: s.options(undisturbedRules), Replay: replay,
 		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true,
 		Parallel: s.profile.instances, MaxFailures: 1,
 		Harness: search.Harness{
@@ -101,19 +101,31 @@ func (quiet) Progress(string) {}
 func (quiet) Notice(string)   {}
 
 func (f *faultSearch) testOf(faults schedule.Schedule) func(testing.TB, *fakekafka.Cluster) {
-	return func(t testing.TB, k *fakekafka.Cluster) { f.run(t, k, faults) }
+	return func(t testing.TB, k *fakekafka.Cluster) { f.run(t.(*capture.T), k, faults) }
+}
+
+// rulesOf returns the rules of a run. The search itself restarts an instance only after a fault.
+func (f *faultSearch) rulesOf(faults schedule.Schedule, known knowledge) rules {
+	r := f.subtest.rules
+	if slices.ContainsFunc(faults, isStrictFault) {
+		r = uncertainWriteRules
+	}
+	r.ignoresOrder = faults.RejectsOnce() // later writes may overtake the rejected one
+	r.ignoresCommits = r.ignoresCommits || known.problems[verdict.Uncommitted]
+	r.endsWithCrash = f.suite.profile.hasSlowWaves()
+	return r
 }
 
 // run is one run of the search.
-func (f *faultSearch) run(t testing.TB, k *fakekafka.Cluster, faults schedule.Schedule) {
+func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Schedule) {
 	f.mu.Lock()
 	known, isFirst := f.known, !f.hasRun
 	f.hasRun = true
 	f.mu.Unlock()
 
-	b := f.suite.newTestbed(t.Context(), known)
+	b := f.suite.newTestbed(t.Context(), f.rulesOf(faults, known), known)
 	b.faults = faults
-	b.run(t, k, f.play)
+	b.run(t, k, f.subtest.play)
 	news := slices.DeleteFunc(slices.Clone(b.noted), func(p *report.Problem) bool { return known.problems[p.Kind] })
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -219,16 +231,10 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 // inWaves is the workload of each run of the search. A fault hits the first waves, and the commit of
 // a later wave then passes over any record that the service has dropped.
 func inWaves(b *testbed) {
-	wave, laterWaves := b.profile.inputFor(time.Second, 4, 12), 2
-	if b.profile.waitsForBytes() && wave >= minBacklog { // each wave, and the stop, would wait for a fetch
+	wave, laterWaves := b.profile.wave(), 2
+	if b.profile.hasSlowWaves() {
 		laterWaves = 1
-		b.endsWithCrash = true
 	}
-	if b.known.problems[verdict.Uncommitted] {
-		b.checker.IgnoreCommits()
-	}
-	isStrict := slices.ContainsFunc(b.faults, isStrictFault)
-	b.onlyLosses, b.restartsExited = isStrict, isStrict
 	b.commitFirstOffsets()
 	b.input.SendToAll(wave)
 	b.event("one instance had started, and no fault had happened")
@@ -238,10 +244,9 @@ func inWaves(b *testbed) {
 		b.linger(time.Second+2*b.profile.latency, b.handledSoFar())
 		b.input.SendToAll(wave)
 	}
-	if isStrict { // input must also follow an outage, and a fault at a commit that a timer sends
+	if slices.ContainsFunc(b.faults, isStrictFault) { // input must also follow an outage, and a fault at a commit that a timer sends
 		b.awaitResults()
 		b.linger(time.Second+2*b.profile.commitLag, b.doneSoFar())
 		b.input.SendToAll(1)
-		b.checker.IgnoreCommits()
 	}
 }

@@ -24,12 +24,6 @@ import (
 // This file has the waits and checks for a testbed's group. An instance may have any number of
 // members.
 
-func (b *testbed) needMembers() {
-	if !b.profile.joins {
-		b.t.Skipf("the service commits to group %s, but does not join it", b.service.Group)
-	}
-}
-
 // failGroup stops the run, because the group of these instances does not work. why may be nil.
 func (b *testbed) failGroup(names []string, why *giveUp, format string, args ...any) {
 	p := &report.Problem{Kind: verdict.Unstable, Headline: fmt.Sprintf(format, args...)}
@@ -170,6 +164,6 @@ func (b *testbed) requireRecovery() {
 			b.failGroup(nil, nil, "a member of instance %q expired without any fault: %s", e.ClientID, e.Cause)
 		}
 	}
-	b.checker.ForbidParking()
+	b.checker.Recover()
 	b.input.SendToAll(1)
 }

@@ -2,7 +2,6 @@ package servicetest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,8 +17,9 @@ type profile struct {
 	commitLag time.Duration // from the first result to its commit
 	perRecord time.Duration // what each further input adds to latency
 
-	batch     int // the most inputs that a subtest sends at once, however slow the service is
-	instances int // how many may run at once
+	batch      int // the most inputs that a subtest sends at once, however slow the service is
+	partitions int // that get input
+	instances  int // how many may run at once
 
 	joins         bool // it is a member of the group, and does not assign partitions itself
 	transactional bool
@@ -35,6 +35,11 @@ func (p *profile) inputFor(d time.Duration, minimum, maximum int) int {
 }
 
 func (p *profile) backlog() int { return p.inputFor(2*time.Second, minBacklog, 1200) }
+
+func (p *profile) wave() int { return p.inputFor(time.Second, 4, 12) }
+
+// hasSlowWaves reports whether each wave of Faults, and the stop, would wait for a fetch.
+func (p *profile) hasSlowWaves() bool { return p.waitsForBytes() && p.wave() >= minBacklog }
 
 // waitsForBytes reports whether the broker holds each input for seconds, because the fetches ask
 // for more.
@@ -60,11 +65,11 @@ func (s *suite) expectedTime() time.Duration {
 	}
 	var sum, longest time.Duration
 	for _, sub := range s.service.subtests() {
-		if slices.Contains(s.service.Skip, sub.name) {
+		if s.whySkipped(sub) != "" {
 			continue
 		}
 		d := sub.cost.fixed + time.Duration(sub.cost.rounds)*round
-		if sub.event == searched {
+		if sub.runner == searchClusters {
 			const moreRuns, strictRuns, outages = 11, 8, 3
 			sum += moreRuns * (d + p.startup)
 			if s.service.Strict {

@@ -45,7 +45,7 @@ func (s *suite) probe() bool {
 	var p profile
 	var probed *testbed // set once the first record has its result
 	stalled := false
-	first := subtest{name: "the probe", event: none, play: func(b *testbed) {
+	first := subtest{name: "the probe", role: baseline, rules: rules{ignoresCommits: true}, play: func(b *testbed) {
 		p.measureStart(b)
 		probed = b
 		p.measureCommit(b)
@@ -56,14 +56,13 @@ func (s *suite) probe() bool {
 		} else if stalled { // a subtest reports that, after the full wait
 			b.t.SkipNow()
 		}
-		b.checker.IgnoreCommits() // the end need not wait for a commit timer
 	}}
 	_, cpuBefore := cputime.Used()
 	o := s.onCluster(s.ctx, s.t, first, false)
 	_, cpu := cputime.Used()
 	if probed != nil {
 		s.known = s.known.with(probed)
-		s.known.stopFails = probed.isStopping && slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == verdict.Other })
+		s.known.stopFails = probed.isStopped["a"] && slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == verdict.Other })
 		p.requests = probed.observer.Settings()
 		s.setPace(p, cpu-cpuBefore)
 	}
@@ -110,6 +109,7 @@ func (p *profile) measureStart(b *testbed) {
 	for i := range traffic.SampleSize {
 		b.check(outputs.Sent(b.input.Expected(i)))
 	}
+	_, p.partitions = b.input.Round()
 	b.commitFirstOffsets()
 	b.sendOne()
 	p.startup = timed(func() {

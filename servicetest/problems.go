@@ -13,6 +13,17 @@ import (
 
 // This file turns what a testbed finds into problems.
 
+// findings are what a run has shown so far.
+type findings struct {
+	notes         []report.Note
+	noted         []*report.Problem // those after which the run has gone on
+	risk          *report.Problem   // the first finding that only Strict would fail
+	ignored       *report.Problem   // the first unknown output since the event, if the rules allow it
+	circumstances *report.Problem   // of a failure that the cluster or the user has reported
+	hasFailed     bool              // with a problem of its own
+	wasSkipped    bool
+}
+
 // event says what the workload is about to do. A problem names the latest event before it.
 func (b *testbed) event(format string, args ...any) {
 	b.ignored = nil
@@ -22,19 +33,22 @@ func (b *testbed) event(format string, args ...any) {
 func (b *testbed) evidence() *report.Evidence {
 	e := b.observer.Evidence()
 	e.InputAt, e.Owners, e.Notes = b.checker.InputAt, b.checker.Owners(), b.notes
-	e.WhyOnce = b.whyOnce
+	e.WhyOnce = b.rules.whyOnce
 	return &e
 }
 
 // check reports the findings of the checker.
 func (b *testbed) check(findings []verdict.Finding) {
 	for _, f := range findings {
-		switch isMissing := f.Kind == verdict.Lost || f.Kind == verdict.Stuck; {
-		case b.onlyLosses && f.Rule == verdict.UnknownOutput && b.ignored == nil:
-			b.ignored = b.evidence().Describe(f)
-		case b.onlyLosses && !isMissing:
-		case !b.hasNoted(f.Kind):
+		switch severity := b.rules.severityOf(f.Kind, &b.service); {
+		case severity == failing && !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
+		case severity == risky && b.risk == nil:
+			b.risk = b.evidence().Describe(f)
+			b.evidence().Explain(b.risk, f.Input)
+			b.t.Logf("servicetest: risk: %s, after this event: %s; that fails with Strict", b.risk.Headline, b.risk.Event)
+		case f.Rule == verdict.UnknownOutput && b.ignored == nil:
+			b.ignored = b.evidence().Describe(f)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func Run(t *testing.T, service Service) {
 	for _, sub := range subtests {
 		slots <- struct{}{}
 		done := func() {}
-		if sub.event != searched && sub.event != inspected { // a search admits each of its runs
+		if sub.runner == ownCluster { // a search admits each of its runs
 			done = s.admit()
 		}
 		wg.Go(func() {

@@ -17,8 +17,8 @@ import (
 
 // This file has the subtests that need Service.Strict, because some services fail them by design.
 
+// oddInput sends variants. One may remove the effect of an earlier input.
 func oddInput(b *testbed) {
-	b.checkOnlyLosses()
 	b.startWorking("a")
 	note := exitnote.Start(os.Stderr) // a panic on a goroutine of the service ends the test binary
 	b.t.Cleanup(note.Discard)
@@ -29,7 +29,6 @@ func oddInput(b *testbed) {
 	for b.input.SendVariant(b.written(), sending) {
 		b.awaitResults()
 	}
-	b.checksEnd = false // a variant may remove the effect of an earlier input
 }
 
 // written returns the topics to which the service writes.
@@ -59,7 +58,6 @@ func abortedInput(b *testbed) {
 }
 
 func newGroup(b *testbed) {
-	b.checker.RequireEarlyInput()
 	b.input.SendToAllValid()
 	b.event("the first instance of a new group had started, with input waiting")
 	b.start("a")
@@ -76,8 +74,6 @@ func cleanStop(b *testbed) {
 		rounds = 3 // a commit timer may fire just before a stop
 		moment = time.Second / 2
 	)
-	b.timeouts.Short = b.timeouts.Long // the checker does not know that an instance is starting
-	b.whyOnce = "although its instance had finished it before a clean stop"
 	b.startWorking("a")
 	for range rounds {
 		b.linger(moment, b.doneSoFar()) // the acknowledgement follows the result
@@ -89,8 +85,8 @@ func cleanStop(b *testbed) {
 }
 
 const (
-	longOutageTime = 50 * time.Second // franz-go retries for up to 45 s
-	stopLimit      = 30 * time.Second // the default of Kubernetes
+	longOutageTime   = 50 * time.Second // franz-go retries for up to 45 s
+	defaultStopLimit = 30 * time.Second // the default of Kubernetes
 )
 
 // longOutage stops the busy instance and starts it again, while the idle one must outlast the outage.
@@ -104,10 +100,11 @@ func longOutage(b *testbed) {
 			_ = app.Stop()
 		}()
 		b.t.Cleanup(func() { <-stopped })
-		if !b.linger(stopLimit, func() bool { return concurrent.Closed(stopped) }) {
+		if !b.linger(b.stopLimit, func() bool { return concurrent.Closed(stopped) }) {
 			p := &report.Problem{
 				Kind:     verdict.SlowStop,
-				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, while the brokers were unreachable", busy, stopLimit),
+				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, which began while the brokers were unreachable", busy, b.stopLimit),
+				Facts:    []string{fmt.Sprintf("to accept a slower stop, put a WaitLimit above %s in Service.Options", b.stopLimit)},
 			}
 			b.reportWait(p, nil, diagnose.Wait{For: diagnose.Nothing, Process: b.k.Name(busy), Unfinished: true}, nil)
 			app.Crash()

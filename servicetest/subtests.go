@@ -3,54 +3,123 @@ package servicetest
 import (
 	"fmt"
 	"slices"
-	"sync"
 	"time"
-
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/servicetest/internal/report"
-	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
-)
-
-// An event is the kind of disturbance in a subtest.
-type event int
-
-const (
-	none       event = iota
-	unusual          // the service may fail it by design, so its failure says nothing about other subtests
-	deployment       // it excuses duplicates
-	incident         // it also excuses an error of an instance
-	searched         // each run with a fault is an incident
-	inspected        // it needs no cluster
 )
 
 // A subtest plays a workload. The verdict follows in testbed.finish.
 type subtest struct {
 	name     string
-	event    event
 	play     func(*testbed)
+	rules    rules
+	role     role
+	runner   runner
+	needs    []need
 	cost     cost // of one run
 	isStrict bool
 }
 
-// subtests is in the order in which they run in turn.
-var subtests = []subtest{
-	{"Backlog", none, backlog, cost{2 * time.Second, 2}, false},
-	{"Trickle", none, trickle, cost{2 * time.Second, 5}, false},
-	{"ScaleOut", deployment, scaleOut, cost{5 * time.Second, 4}, false},
-	{"RollingRestart", deployment, rollingRestart, cost{5 * time.Second, 8}, false},
-	{"Zombie", incident, zombie, cost{4 * time.Second, 6}, false},
-	{"BrokerRestart", incident, brokerRestart, cost{12 * time.Second, 5}, false},
-	{"BrokenWrites", incident, brokenWrites, cost{5 * time.Second, 6}, false},
-	{"Faults", searched, inWaves, cost{4 * time.Second, 2}, false},
+// A role says what the failure of a subtest means for the others.
+type role int
 
-	{"OddInput", unusual, oddInput, cost{time.Second, 12}, true},
-	{"AbortedInput", unusual, abortedInput, cost{time.Second, 4}, true},
-	{"NewGroup", unusual, newGroup, cost{time.Second, 2}, true},
-	{"CleanStop", unusual, cleanStop, cost{2 * time.Second, 6}, true},
-	{"LongOutage", incident, longOutage, cost{longOutageTime + 5*time.Second, 5}, true},
-	{"Acks", inspected, nil, cost{}, true},
+const (
+	// A disturbance is skipped if it could only find a known loss again.
+	disturbance role = iota
+	// A baseline is never skipped. If it lacks a result, the other subtests are.
+	baseline
+	// A special subtest may fail by design, so its failure says nothing about the others.
+	special
+)
+
+// A runner says on which clusters a subtest runs.
+type runner int
+
+const (
+	ownCluster runner = iota
+	searchClusters
+	noCluster
+)
+
+// subtests is in the order in which they run in turn.
+var subtests = []subtest{{
+	name: "Backlog", play: backlog, role: baseline, cost: cost{2 * time.Second, 2},
+	rules: undisturbedRules,
+}, {
+	name: "Trickle", play: trickle, role: baseline, cost: cost{2 * time.Second, 5},
+	rules: undisturbedRules, needs: []need{needsMembers},
+}, {
+	name: "ScaleOut", play: scaleOut, cost: cost{5 * time.Second, 4},
+	rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
+}, {
+	name: rollingRestartName, play: rollingRestart, cost: cost{5 * time.Second, 8},
+	rules: deploymentRules, needs: []need{needsMembers},
+}, {
+	name: "Zombie", play: zombie, cost: cost{4 * time.Second, 6},
+	rules: incidentRules, needs: []need{needsMembers},
+}, {
+	name: "BrokerRestart", play: brokerRestart, cost: cost{12 * time.Second, 5},
+	rules: incidentRules,
+}, {
+	name: "BrokenWrites", play: brokenWrites, cost: cost{5 * time.Second, 6},
+	rules: uncertainWriteRules, needs: []need{needsWrites},
+}, {
+	name: "Faults", play: inWaves, runner: searchClusters, cost: cost{4 * time.Second, 2},
+	rules: incidentRules, // see also faultSearch.rulesOf
+}, {
+	name: "OddInput", play: oddInput, role: special, isStrict: true, cost: cost{time.Second, 12},
+	rules: rules{duplicates: ignored, ignoresWrongResults: true, ignoresCommits: true, ignoresRemovals: true},
+}, {
+	name: "AbortedInput", play: abortedInput, role: special, isStrict: true, cost: cost{time.Second, 4},
+	rules: undisturbedRules,
+}, {
+	name: "NewGroup", play: newGroup, role: special, isStrict: true, cost: cost{time.Second, 2},
+	rules: rules{requiresEarlyInput: true},
+}, {
+	name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
+	rules: rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
+}, {
+	name: "LongOutage", play: longOutage, isStrict: true, cost: cost{longOutageTime + 5*time.Second, 5},
+	rules: rules{duplicates: excused, restarts: afterError, timesStop: true},
+}, {
+	name: "Acks", runner: noCluster, role: baseline, isStrict: true,
+}}
+
+const rollingRestartName = "RollingRestart"
+
+// A need returns why a subtest cannot apply to the service, or "".
+type need func(*suite) string
+
+func needsMembers(s *suite) string {
+	if s.profile.joins {
+		return ""
+	}
+	return fmt.Sprintf("the service commits to group %s, but does not join it", s.service.Group)
+}
+
+func needsTwoPartitions(s *suite) string {
+	if s.profile.partitions >= 2 {
+		return ""
+	}
+	return fmt.Sprintf("the input is in only one partition of %s, so a second instance would have no work", s.service.In)
+}
+
+func needsWrites(s *suite) string {
+	if s.service.Out != "" || len(s.known.invalid) > 0 {
+		return ""
+	}
+	return "the service writes to no topic"
+}
+
+// whySkipped returns why a subtest does not run, or "".
+func (s *suite) whySkipped(sub subtest) string {
+	if slices.Contains(s.service.Skip, sub.name) {
+		return "Service.Skip names it"
+	}
+	for _, need := range sub.needs {
+		if why := need(s); why != "" {
+			return why
+		}
+	}
+	return ""
 }
 
 func subtestNames() (names []string) {
@@ -64,213 +133,4 @@ func subtestNames() (names []string) {
 // ones.
 func (s *Service) subtests() []subtest {
 	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool { return sub.isStrict && !s.Strict })
-}
-
-func backlog(b *testbed) {
-	b.commitFirstOffsets()
-	b.input.SendToAll(b.profile.backlog())
-	if b.service.ExactlyOnce && b.profile.transactional {
-		b.input.SendInTransactions(10, false)
-		b.input.SendToAll(1)
-	}
-	b.event("one instance had started with a backlog of %d inputs, and nothing was disturbed", b.checker.Mark())
-	b.start("a")
-	b.awaitDone()
-	b.event("a few inputs had followed the backlog, and nothing was disturbed")
-	b.input.SendToAll(1) // a full batch must not be its last
-	b.awaitDone()
-	if b.service.Strict && b.service.Ordered && !b.checker.Summary().ComparedOrder && b.input.SendRepeatedKey() {
-		b.awaitDone() // the backlog of a slow service may be too short to repeat a key
-	}
-	b.checkRisks()
-}
-
-// checkRisks logs what can go wrong in production although the test has passed.
-func (b *testbed) checkRisks() {
-	const unordered = "cannot check Service.Ordered, because no two inputs with one key had outputs with one key"
-	counts := b.checker.Summary()
-	if writes := b.observer.Settings(); writes.WeakTopic != "" {
-		b.t.Log("servicetest: risk: " + weakAcks(writes.WeakTopic, writes.WeakAcks))
-	}
-	switch isUnchecked := b.service.Ordered && !counts.ComparedOrder; {
-	case isUnchecked && b.service.Strict:
-		b.conclude(&report.Problem{Kind: verdict.Risk, Headline: unordered})
-	case isUnchecked:
-		b.t.Log("servicetest: risk: " + unordered)
-	}
-	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
-		b.t.Log("servicetest: risk: cannot check the dead letters, because none of them names or contains an input")
-	}
-}
-
-func trickle(b *testbed) {
-	b.needMembers()
-	b.input.SkipTo(true)
-	early := b.input.SendOptional()
-	b.event("one instance had started, in a group without committed offsets")
-	b.start("a")
-	deliver := func(what string, send func()) {
-		b.awaitFetching() // again each time, because another member may have joined
-		b.event("%s, and nothing was disturbed", what)
-		send()
-		b.awaitDone()
-	}
-	cycle := max(b.profile.latency+b.profile.commitLag, time.Millisecond) // a coarse clock can measure 0
-	for range min(max(4*time.Second/cycle, 1), 12) {
-		deliver("a single input had arrived", b.sendOne)
-	}
-	if b.input.SkipTo(false) { // a batch without any result needs its commit too
-		deliver("a single input without a result had arrived", func() { b.input.Send(1) })
-	}
-	pause := time.Second + 2*b.profile.latency // its timer finds nothing to flush
-	b.linger(pause, never)
-	deliver(fmt.Sprintf("input had arrived after a pause of %s", pause.Round(time.Second)), func() { b.input.SendToAll(1) })
-	b.check(b.checker.Observe(b.observer.Read([]*verdict.Input{{Number: early}}, nil)))
-	if !b.checker.IsHandled(early) {
-		b.t.Log("servicetest: risk: a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
-	}
-}
-
-func scaleOut(b *testbed) {
-	b.needMembers()
-	if _, partitions := b.input.Round(); partitions < 2 {
-		b.t.Skipf("the input is in only one partition of %s, so a second instance would have no work", b.service.In)
-	}
-	b.startWorking("a")
-	b.underTraffic(func() {
-		b.pileUp()
-		b.event(`instance "b" had started beside "a", which had work in progress`)
-		b.start("b")
-		b.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
-		b.requireRejoins("a", "b")
-	})
-	b.requireRecovery()
-	if owners := b.owners(); len(owners) == 1 {
-		b.t.Logf("servicetest: cannot check that both instances work, because the assignor gave all input to %s", owners[0])
-	}
-}
-
-func rollingRestart(b *testbed) {
-	b.needMembers()
-	b.startWorking("a", "b")
-	replace := func(name, when string) {
-		mustLeave := !b.staysByDesign(name)
-		b.event("instance %q was told to stop %s, and was then started again", name, when)
-		b.meanwhile(func() { _ = b.apps[name].Stop() })
-		if mustLeave {
-			b.checkLeft(name)
-		}
-		_ = b.apps[name].Restart()
-		b.settle("a", "b")
-	}
-	b.underTraffic(func() {
-		b.pileUp()
-		replace(b.working("a"), "with work in progress")
-		second := b.working("b")
-		if b.holdAfterPoll(second) {
-			replace(second, "between a poll and its check of ctx.Err")
-			return
-		}
-		b.pileUp()
-		replace(second, "with work in progress")
-	})
-	b.requireRecovery()
-}
-
-func zombie(b *testbed) {
-	b.needMembers()
-	b.startWorking("a", "b")
-	name := b.working("a")
-	b.underTraffic(func() {
-		b.pileUp()
-		b.event("instance %q was paused with work in progress until its session expired, and was then resumed", name)
-		paused := b.apps[name].Process()
-		_ = b.g.Member(name).Pause()
-		b.linger(time.Second/4, never) // its next write and commit are now held
-		paused.Expire()
-		// The other instance need not finish the takeover, because the zombie may hold a lock.
-		b.linger(b.timeouts.Short, b.doneSoFar())
-		core.Of(b.k).Embedded().Faults.LiftPauses() // Resume would fail if a restart has ended the pause
-		b.settle("a", "b")
-	})
-}
-
-func brokerRestart(b *testbed) { outage(b, 10*time.Second, func(string) {}) }
-
-// outage has a busy and an idle instance, because it reaches them through different calls. It calls
-// during with the name of the busy one, when it has begun.
-func outage(b *testbed, length time.Duration, during func(busy string)) {
-	const moment = 2 * time.Second
-	names := []string{"a", "b"}
-	if !b.profile.joins { // a second instance would read the same partitions
-		names = names[:1]
-	}
-	b.startWorking(names...)
-	busy := b.working("a")
-	idle := map[string]string{"a": "b", "b": "a"}[busy]
-	fetches := b.k.On(fakekafka.Fetch).From(idle).Optional().Delay(5 * moment)
-	b.input.SendToAll(1) // this ends the fetches that the rule has missed
-	b.linger(moment, b.doneSoFar())
-	b.underTraffic(func() {
-		b.pileUp()
-		b.window += b.unhandled() // so that input also arrives during the outage
-		fetches.Remove()
-		b.event("all brokers refused connections for %s", length)
-		var brokers sync.WaitGroup
-		b.t.Cleanup(brokers.Wait)
-		for _, broker := range core.Of(b.k).Brokers() {
-			brokers.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(length) })
-		}
-		during(busy)
-		b.meanwhile(brokers.Wait)
-	})
-	if b.profile.joins {
-		b.settle(names...)
-	}
-}
-
-// brokenWrites lets commits pass while writes fail. An outage of the brokers would fail the commit
-// that loses a record too.
-func brokenWrites(b *testbed) {
-	if b.contract.Out == "" && len(b.known.invalid) == 0 {
-		b.t.Skip("the service writes to no topic")
-	}
-	length := 3 * time.Second
-	if b.service.Strict {
-		length = briefOutage
-	}
-	b.checkOnlyLosses()
-	b.restartsExited = true
-	b.startWorking("a")
-	b.checker.Disturb()
-	writes := func() *fakekafka.FaultRule { return b.k.On(fakekafka.Produce).From("a").Optional() }
-	// The input is valid, so that an invalid one is left for the last part.
-	breakWrites := func(d time.Duration, rules ...*fakekafka.FaultRule) {
-		for range b.profile.inputFor(time.Second/4, 1, 3) {
-			b.input.SendToAllValid()
-		}
-		b.linger(d+b.profile.latency, b.handledSoFar())
-		for _, rule := range rules {
-			rule.Remove()
-		}
-		b.input.SendToAllValid() // its commit passes over any input that the service has dropped
-		b.awaitResults()
-	}
-	if b.contract.Out != "" {
-		b.event("one write had lost its connection before the broker stored it")
-		breakWrites(time.Second, writes().Times(1).Drop())
-		b.event("one write had lost its connection after the broker stored it")
-		breakWrites(time.Second, writes().Times(1).LoseReply())
-		b.event("each write had lost its connection for %s, while commits worked", length)
-		breakWrites(length, writes().Drop())
-	}
-	if len(b.known.invalid) > 0 {
-		var rules []*fakekafka.FaultRule
-		for _, topic := range b.contract.DeadLetters {
-			rules = append(rules, writes().Topic(topic).Drop())
-		}
-		b.event("each write of a dead letter had lost its connection for %s, while commits worked", length)
-		b.input.SendUnsent(sorted.Keys(b.known.invalid)[0])
-		breakWrites(length, rules...)
-	}
 }

@@ -31,10 +31,11 @@ type suite struct {
 	service Service
 	began   faketime.Mark
 
-	profile  profile
-	known    knowledge
-	timeouts wait.Timeouts
-	clusters chan struct{} // a semaphore, or nil if their number is not limited
+	profile   profile
+	known     knowledge
+	timeouts  wait.Timeouts
+	stopLimit time.Duration // in an outage
+	clusters  chan struct{} // a semaphore, or nil if their number is not limited
 
 	ctx     context.Context // ends shortly before the deadline of go test
 	cancel  context.CancelFunc
@@ -62,6 +63,7 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 		t: t, service: service, began: faketime.NewMark(),
 		// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
 		timeouts:         wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)},
+		stopLimit:        max(defaultStopLimit, short),
 		isCallerParallel: sync.OnceValue(func() bool { return isParallel(t) }),
 	}
 	s.ctx, s.cancel = search.BeforeDeadline(t)
@@ -95,16 +97,16 @@ func (s *suite) admit() (done func()) {
 	return func() { <-s.clusters }
 }
 
-func (s *suite) options(sub subtest, more ...fakekafka.Option) []fakekafka.Option {
+func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
 	limit := s.timeouts.Long // of a stop
-	if sub.isStrict && sub.event == incident {
-		limit = max(limit, 2*stopLimit)
+	if r.timesStop {
+		limit = max(limit, s.stopLimit+defaultStopLimit)
 	}
-	rules := core.Set(func(o *core.Options) {
-		o.NoProcessErrors = sub.event != incident
+	harness := core.Set(func(o *core.Options) {
+		o.NoProcessErrors = r.restarts == noRestart
 		o.Harness = new(core.Harness)
 	})
-	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), rules}, more)
+	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), harness}, more)
 }
 
 // An outcome is the result of a subtest or of the probe.
@@ -115,11 +117,11 @@ type outcome struct {
 }
 
 func (s *suite) run(t *testing.T, sub subtest) {
-	if slices.Contains(s.service.Skip, sub.name) {
-		t.Skip("Service.Skip names it")
+	if why := s.whySkipped(sub); why != "" {
+		t.Skip(why)
 	}
 	ctx := s.aborted
-	if sub.event == none || sub.event == inspected {
+	if sub.role == baseline {
 		ctx = s.ctx
 	}
 	var o outcome
@@ -128,9 +130,9 @@ func (s *suite) run(t *testing.T, sub subtest) {
 		t.Skip(context.Cause(ctx))
 	case ctx.Err() != nil:
 		o.problems = []*report.Problem{s.outOfTime()}
-	case sub.event == inspected:
+	case sub.runner == noCluster:
 		o = s.checkAcks(t)
-	case sub.event == searched:
+	case sub.runner == searchClusters:
 		o = s.search(ctx, t, sub)
 	default:
 		o = s.onCluster(ctx, t, sub, testing.Verbose())
@@ -148,9 +150,9 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	if echo {
 		config.Echo = t.Output()
 	}
-	b := s.newTestbed(ctx, s.known)
+	b := s.newTestbed(ctx, sub.rules, s.known)
 	res := capture.Run(config, func(t *capture.T) {
-		k := fakekafka.Start(t, s.options(sub, core.Option(func(o *core.Options) (err error) {
+		k := fakekafka.Start(t, s.options(sub.rules, core.Option(func(o *core.Options) (err error) {
 			o.Harness.WrapContext = b.checks.wrap
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
@@ -207,7 +209,7 @@ func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
 	slices.SortStableFunc(problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
 	var whole []string
 	for _, p := range problems {
-		if sub.event == unusual && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
+		if sub.role == special && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
 			p.Signature = sub.name
 		}
 		if hint := s.began.Unpaced(); hint != "" {
@@ -223,9 +225,9 @@ func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
 		whole = append(whole, p.Headline+"\n"+p.Whole)
 
 		// Subtests in turn could take minutes to find the same loss again.
-		isInTurn := s.profile.instances == 1 && sub.event != unusual
-		isFinal := p.Kind.IsConclusive() && (sub.event == none || isInTurn)
-		if isFinal || (sub.event == none && p.LacksResults) {
+		isInTurn := s.profile.instances == 1 && sub.role != special
+		isFinal := p.Kind.IsConclusive() && (sub.role == baseline || isInTurn)
+		if isFinal || (sub.role == baseline && p.LacksResults) {
 			s.abort(fmt.Errorf("%s has found a missing or wrong result", sub.name))
 		}
 	}

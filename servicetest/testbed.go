@@ -2,14 +2,17 @@ package servicetest
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
@@ -19,15 +22,10 @@ import (
 // A testbed is the service on one cluster. Its methods run on the goroutine of t. They ignore the
 // errors of the cluster's controls, because those fail t themselves.
 type testbed struct {
-	service   Service // after Setup
-	profile   profile
-	known     knowledge
-	timeouts  wait.Timeouts
-	ctx       context.Context // its cancellation skips the run, and its deadline fails it
-	outOfTime func() *report.Problem
-	faults    schedule.Schedule // of a run of the search
+	conditions
+	findings
 
-	t        testing.TB
+	t        *capture.T
 	k        *fakekafka.Cluster
 	g        *fakekafka.Group
 	contract verdict.Contract
@@ -36,36 +34,39 @@ type testbed struct {
 	observer *traffic.Observer
 
 	apps       map[string]*fakekafka.App
+	isStopped  map[string]bool // the instances that must stay down
 	checks     checks
 	maxMembers int  // that the group has had
 	window     int  // waits send more input while fewer than this many results are missing
 	isSettling bool // it is waiting for a stable group
-	isStopping bool // the workload has ended
-
-	// A workload may change these rules.
-	endsWithCrash  bool
-	checksEnd      bool   // the results are checked again after the last stop
-	onlyLosses     bool   // duplicates, any order and unknown outputs are allowed
-	restartsExited bool   // an instance that ends without an error is started again
-	whyOnce        string // see report.Evidence
-
-	notes         []report.Note
-	noted         []*report.Problem // those after which the run has gone on
-	ignored       *report.Problem   // the first unknown output since the event, if onlyLosses has allowed one
-	circumstances *report.Problem   // of a failure that the cluster or the user has reported
-	hasFailed     bool              // with a problem of its own
-	wasSkipped    bool
 }
 
-func (s *suite) newTestbed(ctx context.Context, known knowledge) *testbed {
-	return &testbed{
-		service: s.service, profile: s.profile, known: known, timeouts: s.timeouts, ctx: ctx, outOfTime: s.outOfTime,
-		apps: map[string]*fakekafka.App{}, endsWithCrash: known.stopFails, checksEnd: true,
+// conditions are what a testbed gets from its suite.
+type conditions struct {
+	service   Service // after Setup
+	rules     rules
+	profile   profile
+	known     knowledge
+	timeouts  wait.Timeouts
+	stopLimit time.Duration   // in an outage
+	ctx       context.Context // its cancellation skips the run, and its deadline fails it
+	outOfTime func() *report.Problem
+	faults    schedule.Schedule // of a run of the search
+}
+
+func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testbed {
+	c := conditions{
+		service: s.service, rules: r, profile: s.profile, known: known,
+		timeouts: s.timeouts, stopLimit: s.stopLimit, ctx: ctx, outOfTime: s.outOfTime,
 	}
+	if r.waitsLong {
+		c.timeouts.Short = c.timeouts.Long
+	}
+	return &testbed{conditions: c, apps: map[string]*fakekafka.App{}, isStopped: map[string]bool{}}
 }
 
 // run plays a workload, and gives the verdict.
-func (b *testbed) run(t testing.TB, k *fakekafka.Cluster, play func(*testbed)) {
+func (b *testbed) run(t *capture.T, k *fakekafka.Cluster, play func(*testbed)) {
 	b.t, b.k = t, k
 	defer b.noteEnd()
 	b.setUp()
@@ -86,8 +87,8 @@ func (b *testbed) setUp() {
 	b.contract = verdict.Contract{
 		In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), ExactlyOnce: s.ExactlyOnce,
 		Partitions: partitions, Matching: traffic.View(b.k, s.Out), Invalid: b.known.invalid,
+		Ordered: s.Ordered && !b.rules.ignoresOrder, RequiresEarlyInput: b.rules.requiresEarlyInput,
 	}
-	b.contract.Ordered = s.Ordered && !b.faults.RejectsOnce() // later writes may overtake the rejected one
 	source := traffic.Source{Input: s.Input, Output: s.Output}
 	if s.Stored != nil {
 		source.Stored = func(i int) (got, want int) {
@@ -99,14 +100,15 @@ func (b *testbed) setUp() {
 	b.observer = traffic.NewObserver(b.t, b.k, s.Group, b.contract, source)
 	b.input = traffic.NewSender(b.t, b.k, s.In, source, func(in verdict.Input) { b.check(b.checker.Sent(in)) })
 	if len(b.faults) > 0 {
-		b.checker.Disturb()
+		b.disturb()
 	}
 }
 
-// checkOnlyLosses sets onlyLosses, and allows missing commits too.
-func (b *testbed) checkOnlyLosses() {
-	b.onlyLosses = true
-	b.checker.IgnoreCommits()
+// disturb tells the checker that the service has a reason to repeat or park input from now on.
+func (b *testbed) disturb() {
+	if b.rules.duplicates != forbidden {
+		b.checker.Disturb()
+	}
 }
 
 // commitFirstOffsets makes a client that starts at the latest offset read all input.
@@ -127,6 +129,20 @@ func (b *testbed) start(name string) {
 	b.apps[name] = app
 }
 
+// end stops instances at the same time, and keeps them down.
+func (b *testbed) end(names ...string) {
+	var wg sync.WaitGroup
+	for _, name := range names {
+		b.isStopped[name] = true
+		if app := b.apps[name]; b.rules.endsWithCrash || b.known.stopFails {
+			wg.Go(app.Crash)
+		} else {
+			wg.Go(func() { _ = app.Stop() })
+		}
+	}
+	b.meanwhile(wg.Wait)
+}
+
 // startWorking starts instances, and waits until they share the group and have handled some input.
 func (b *testbed) startWorking(names ...string) {
 	b.commitFirstOffsets()
@@ -135,7 +151,7 @@ func (b *testbed) startWorking(names ...string) {
 		b.start(name)
 	}
 	if len(names) > 1 {
-		b.checker.Disturb()
+		b.disturb()
 		b.settle(names...)
 		return
 	}
@@ -156,7 +172,7 @@ func (b *testbed) sendOne() {
 func (b *testbed) underTraffic(event func()) {
 	defer b.delayWork(2 * wait.PollInterval)()
 	b.window = b.profile.inputFor(time.Second, 4, 24)
-	b.checker.Disturb()
+	b.disturb()
 	event()
 	b.window = 0
 	b.input.SendToAll(1)
@@ -185,54 +201,21 @@ func (b *testbed) delayWork(d time.Duration) (end func()) {
 
 // finish gives the verdict. It stops the instances, because a shutdown can write too.
 func (b *testbed) finish() {
-	b.awaitDone()
-	b.isStopping = true
+	if b.rules.ignoresCommits {
+		b.awaitResults()
+	} else {
+		b.awaitDone()
+	}
+	if slices.Contains(b.service.Skip, rollingRestartName) { // the user accepts a failing stop
+		core.Of(b.k).Options.Harness.AcceptsErrors.Store(true)
+	}
 	b.event("the instances were stopped at the end")
-	b.meanwhile(func() {
-		var wg sync.WaitGroup
-		for _, app := range b.apps {
-			if b.endsWithCrash {
-				wg.Go(app.Crash)
-			} else {
-				wg.Go(func() { _ = app.Stop() })
-			}
-		}
-		wg.Wait()
-	})
-	if b.checksEnd {
+	b.end(sorted.Keys(b.apps)...)
+	if !b.rules.ignoresRemovals {
 		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
 		b.check(b.checker.Close())
 	}
 	if len(b.noted) == 0 {
 		b.t.Logf("servicetest: %s", b.summary())
 	}
-}
-
-// A summary counts what a passing run has allowed.
-type summary struct{ inputs, duplicated, parked, restarts int }
-
-func (b *testbed) summary() summary {
-	counts := b.checker.Summary()
-	s := summary{inputs: counts.Inputs, duplicated: counts.Duplicated, parked: counts.Parked}
-	for _, app := range b.apps {
-		if app.Err() != nil {
-			s.restarts += app.Process().Incarnation() - 1
-		}
-	}
-	return s
-}
-
-func (s *summary) add(other summary) {
-	s.inputs += other.inputs
-	s.duplicated += other.duplicated
-	s.parked += other.parked
-	s.restarts += other.restarts
-}
-
-func (s summary) String() string {
-	text := fmt.Sprintf("%s, %d with duplicates, %d parked", textfmt.Count(s.inputs, "input"), s.duplicated, s.parked)
-	if s.restarts > 0 {
-		text += fmt.Sprintf(", and %s of instances that had failed", textfmt.Count(s.restarts, "restart"))
-	}
-	return text
 }

@@ -26,7 +26,7 @@ func (b *testbed) step() {
 	case err != nil:
 		b.t.Skip(context.Cause(b.ctx))
 	}
-	if b.restartsExited && !b.isStopping {
+	if b.rules.restarts == afterAnyEnd {
 		if name := b.exitedInstance(); name != "" {
 			_ = b.apps[name].Restart()
 		}
@@ -75,7 +75,7 @@ func (b *testbed) poll(check func() wait.Sample) *giveUp {
 		exited = b.exitedInstance() // first, so that the step sees its last results
 		b.step()
 		s := check()
-		if s.Met || b.restartsExited {
+		if s.Met || b.rules.restarts == afterAnyEnd {
 			exited = ""
 		}
 		s.Met = s.Met || exited != ""
@@ -92,12 +92,12 @@ func (b *testbed) poll(check func() wait.Sample) *giveUp {
 	return nil
 }
 
-// exitedInstance returns an instance that has ended and will not be restarted, or "".
+// exitedInstance returns an instance that has ended by itself and will not be restarted, or "".
 func (b *testbed) exitedInstance() string {
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
 	for _, name := range sorted.Keys(b.apps) {
-		if app := b.apps[name]; app.Process().Context().Err() != nil && app.Exited(ended) == nil {
+		if app := b.apps[name]; !b.isStopped[name] && app.Process().Context().Err() != nil && app.Exited(ended) == nil {
 			return name
 		}
 	}
@@ -124,13 +124,10 @@ func (b *testbed) await(done func() bool) {
 	}
 	unstored, _ := b.checker.Unstored()
 	b.check(b.checker.Observe(b.observer.Read(unstored, nil))) // the steps have read only some effects
-	if isDone() {
+	if isDone() || done() {
 		return
 	}
-	f := b.checker.Unfinished(mark)
-	if f.Kind == verdict.Uncommitted {
-		b.checker.IgnoreCommits() // each later wait would fail in the same way
-	}
+	f := b.checker.GiveUp(mark)
 	w := diagnose.Wait{For: diagnose.Commits, Size: 1}
 	if f.Kind == verdict.Lost && len(b.g.Skipped()) > 0 { // only a wait for records explains a skip behind a commit
 		w.For, w.Topic = diagnose.Records, b.service.Out

@@ -27,11 +27,10 @@ type Checker struct {
 	group     model.State
 	committed map[int32]int64 // the highest offsets so far
 
-	isDisturbed        bool
-	ignoresCommits     bool
-	requiresEarlyInput bool
-	mayPark            Mark // the inputs before it may be parked instead of handled
-	mayRepeat          Mark // the inputs before it were sent before a rebalance within one instance
+	isDisturbed    bool
+	ignoresCommits bool // see GiveUp
+	mayPark        Mark // the inputs before it may be parked instead of handled
+	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance
 
 	isWorking        bool // the service has written or committed something
 	comparedOrder    bool
@@ -106,15 +105,8 @@ func (c *Checker) expect(o *output) {
 // set.
 func (c *Checker) Disturb() { c.isDisturbed, c.mayPark = true, math.MaxInt }
 
-// ForbidParking requires the results of the later inputs.
-func (c *Checker) ForbidParking() { c.mayPark = c.Mark() }
-
-// IgnoreCommits makes an input finished as soon as it has its results.
-func (c *Checker) IgnoreCommits() { c.ignoresCommits = true }
-
-// RequireEarlyInput requires the results of the inputs that precede the first commit of their
-// partition, even if the members of one instance take that partition from each other.
-func (c *Checker) RequireEarlyInput() { c.requiresEarlyInput = true }
+// Recover notes the end of all disturbances. The later inputs must not be parked.
+func (c *Checker) Recover() { c.mayPark = c.Mark() }
 
 // Observe checks what the service has done. It returns no missing result, because that may still
 // come.

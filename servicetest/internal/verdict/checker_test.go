@@ -20,14 +20,14 @@ import (
 // next finding. All input is in partition 0. By default, input N is key=N and must cause the output
 // key=outN.
 //
-//	contract WORD...        ordered, exactly-once, no-output, dead=TOPICS, invalid=N; it must come first
+//	contract WORD...        ordered, exactly-once, no-output, require-early, dead=TOPICS, invalid=N; it must come first
 //	send N... WORD...       filtered, aborted, optional, effects=N, key=K, value=V, output=V
 //	write N... WORD...      the outputs of these inputs; partition=P, key=K
 //	park VALUE WORD...      a dead letter; key=K, offset=N
 //	store N COUNT           the effects of an input
 //	commit OFFSET
 //	members COUNT EPOCH
-//	disturb, recover, ignore-commits, require-early
+//	disturb, recover
 //	want KIND RULE N...     a finding about an input, and perhaps another
 //	want-invalid N...
 //	end                     the wait gives up if an input is unfinished; otherwise the checker is closed
@@ -151,11 +151,7 @@ func (p *player) play(line string) {
 	case "disturb":
 		p.c.Disturb()
 	case "recover":
-		p.c.ForbidParking()
-	case "ignore-commits":
-		p.c.IgnoreCommits()
-	case "require-early":
-		p.c.RequireEarlyInput()
+		p.c.Recover()
 	case "want-invalid":
 		for i := range 20 {
 			require.Equal(p.t, slices.Contains(p.numbers, i), p.c.Invalid()[i], "input %d", i)
@@ -176,6 +172,7 @@ func (p *player) contract() {
 	if p.has("invalid") {
 		c.Invalid = map[int]bool{p.number("invalid"): true}
 	}
+	c.RequiresEarlyInput = p.has("require-early")
 	p.c = New(c)
 }
 
@@ -212,7 +209,7 @@ func (p *player) end() {
 	p.hasEnded = true
 	p.observe(Observation{})
 	if results, commits := p.c.Left(p.c.Mark()); results+commits > 0 {
-		p.add(p.c.Unfinished(p.c.Mark()))
+		p.add(p.c.GiveUp(p.c.Mark()))
 		return
 	}
 	p.add(p.c.Close()...)

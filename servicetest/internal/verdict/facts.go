@@ -14,6 +14,9 @@ type Contract struct {
 	In, Out              string
 	DeadLetters          []string
 	Ordered, ExactlyOnce bool
+	// RequiresEarlyInput requires the results of the inputs that precede the first commit of their
+	// partition, even if the members of one instance take that partition from each other.
+	RequiresEarlyInput bool
 
 	Partitions int         // of In
 	Matching   match.Topic // the view of Out whose schemas the matchers use

@@ -90,9 +90,16 @@ func (c *Checker) Inputs() (inputs []*Input) {
 	return inputs
 }
 
-// Unfinished returns the finding for a wait that has given up on the inputs before a mark, of which
-// one must be unfinished. It is about the first lost input, or else about one that is not
-// committed.
+// GiveUp is Unfinished for a wait that has failed. If only commits are missing, no input needs one
+// from now on, because each later wait would fail in the same way.
+func (c *Checker) GiveUp(m Mark) Finding {
+	f := c.Unfinished(m)
+	c.ignoresCommits = c.ignoresCommits || f.Kind == Uncommitted
+	return f
+}
+
+// Unfinished returns the finding for the inputs before a mark, of which one must be unfinished. It is
+// about the first lost input, or else about one that is not committed.
 func (c *Checker) Unfinished(m Mark) Finding {
 	open := c.openBefore(m)
 	in, kind := c.blame(open)

@@ -15,7 +15,7 @@ func (c *Checker) observeGroup(s model.State, ends []int64) {
 		c.mayRepeat = c.Mark()
 		for _, in := range c.open { // without a commit, the next owner may start at the latest offset
 			lacksOffset := len(s.Offsets) < c.contract.Partitions && c.committed[in.Record.Partition] == 0
-			in.Optional = lacksOffset && !c.requiresEarlyInput
+			in.Optional = lacksOffset && !c.contract.RequiresEarlyInput
 		}
 	}
 	c.group = s

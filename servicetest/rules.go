@@ -1,0 +1,81 @@
+package servicetest
+
+import "github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+
+// rules say what a run accepts. They do not change during the run. The zero value accepts the least,
+// and no rule accepts a missing result.
+type rules struct {
+	duplicates duplicateRule
+	restarts   restartRule
+	whyOnce    string // see report.Evidence
+
+	ignoresWrongResults bool // any order, unknown outputs, unwanted effects and wrong offsets
+	ignoresOrder        bool
+	ignoresCommits      bool // the run may end with missing ones
+	ignoresRemovals     bool // the results are not checked again after the last stop
+	requiresEarlyInput  bool // see verdict.Contract
+
+	waitsLong     bool // instances restart, although the checker knows of no disturbance
+	timesStop     bool // the workload applies its own limit to a stop
+	endsWithCrash bool
+}
+
+type duplicateRule int
+
+const (
+	forbidden duplicateRule = iota
+	excused                 // after a disturbance, unless ExactlyOnce is set
+	tolerated               // unless both ExactlyOnce and Strict are set
+	ignored
+)
+
+// A restartRule says when an instance is started again. Any other end fails the run.
+type restartRule int
+
+const (
+	noRestart restartRule = iota
+	afterError
+	afterAnyEnd
+)
+
+// The rules that several runs share.
+var (
+	undisturbedRules = rules{}
+	deploymentRules  = rules{duplicates: excused}
+	incidentRules    = rules{duplicates: excused, restarts: afterError}
+	// uncertainWriteRules apply if the service may not know whether its write has taken effect.
+	uncertainWriteRules = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
+)
+
+// A severity is what a finding means for its run.
+type severity int
+
+const (
+	harmless severity = iota
+	risky
+	failing
+)
+
+// severityOf applies the rules to a finding. The checker itself omits the duplicates that are excused.
+func (r rules) severityOf(kind verdict.Kind, s *Service) severity {
+	switch kind {
+	case verdict.Lost, verdict.Stuck:
+		return failing
+	case verdict.Duplicate:
+		return r.duplicates.severity(s)
+	}
+	if r.ignoresWrongResults {
+		return harmless
+	}
+	return failing
+}
+
+func (d duplicateRule) severity(s *Service) severity {
+	switch {
+	case d == ignored, d == tolerated && !s.ExactlyOnce:
+		return harmless
+	case d == tolerated && !s.Strict:
+		return risky
+	}
+	return failing
+}
