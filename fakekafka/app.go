@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -189,8 +190,7 @@ const maxLoggedErrors = 3
 
 func (a *App) note(kind supervisor.EventKind, event string, err error) {
 	if err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		event += ": " + first
+		event += ": " + supervisor.Summary(err)
 		if a.k.tb != nil && a.errors.Add(1) <= maxLoggedErrors {
 			a.k.tb.Logf("fakekafka: process %q failed: %v", a.name, err)
 		}
@@ -211,6 +211,10 @@ func (a *App) fail(err error) {
 	if continues := k.core.Options.Search != nil && !k.hasFaults() && !k.errorsFail(); !continues {
 		a.endedWaits.Store(true)
 		defer k.waits.TestFailed() // some frameworks panic in Error
+	}
+	if k.core.Options.Harness != nil {
+		failure := &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
+		err = symptom.Attach(err, symptom.Symptom{Detail: failure})
 	}
 	if errors.As(err, new(supervisor.ShutdownError)) {
 		err = fmt.Errorf("%w\n    the process failed during its shutdown, where NoProcessErrors accepts only "+

@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"cmp"
 	"context"
-	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
@@ -115,9 +114,8 @@ func (clusterTest) Pattern(record any) match.Pattern { return record.(Record).pa
 
 func (clusterTest) View(topic any) match.Topic { return topic.(*TopicHandle).view() }
 
-func (t clusterTest) Explain(w diagnose.Wait, topic string) (ends, state []string) {
-	ends, causes, instances := t.k.diagnoseWait(w, t.k.Group(w.Group).Only(topic).topics()).Explain(w)
-	return ends, slices.Concat(causes, instances.Lines())
+func (t clusterTest) Diagnose(w diagnose.Wait, topic string) diagnose.Cluster {
+	return t.k.diagnoseWait(w, t.k.Group(w.Group).Only(topic).topics())
 }
 
 func (t clusterTest) ProduceInTransaction(topic string, record any, commit bool) error {

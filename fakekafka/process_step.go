@@ -49,6 +49,11 @@ func (p *Process) step(name string, about core.Call, fn func() error) error {
 		if search := p.app.k.core.Options.Search; search != nil {
 			return search.Step(p, name, about, call)
 		}
+		if h := p.app.k.core.Options.Harness; h != nil && h.BeforeStep != nil {
+			if err := h.BeforeStep(p, name, about); err != nil {
+				return err
+			}
+		}
 		return call()
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
+	"github.com/fakekafka/fakekafka/internal/search/cause"
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -30,6 +31,7 @@ type faultSearch struct {
 	known    knowledge // the first run adds to it
 	hasRun   bool
 	problems []*report.Problem // of the first run
+	firstT   *capture.T
 	total    summary
 }
 
@@ -131,7 +133,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 	defer f.mu.Unlock()
 	f.total.add(b.summary())
 	if isFirst {
-		f.known, f.problems = known.with(b), b.noted
+		f.known, f.problems, f.firstT = known.with(b), b.noted, t
 	} else if len(news) > 0 && len(faults) > 0 {
 		b.fail(news[0])
 	}
@@ -140,11 +142,18 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 // outcome turns the result of the search into problems, and logs what it has covered.
 func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport.Report, err error) outcome {
 	o := outcome{problems: f.problems}
+	if len(f.problems) > 0 {
+		f.problems[len(f.problems)-1].Later = f.firstT.Result().Later
+	}
 	other := func(text string) {
 		o.problems = append(o.problems, problemOf(&capture.Message{Text: text}, nil))
 	}
 	if r != nil {
+		o.runs.done = 1 + r.Passed + r.Failed + len(r.NotFired)
 		for _, found := range r.Failures {
+			if f.suite.profile.requests.IsKafkaGo {
+				found = forKafkaGo(found)
+			}
 			o.problems = append(o.problems, problemOfFinding(found))
 		}
 	}
@@ -160,7 +169,8 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 		t.Log(context.Cause(ctx))
 		o.skipped = true
 	case isCut && ctx.Err() != nil:
-		o.problems = append(o.problems, f.suite.outOfTime())
+		o.problems = append(o.problems, outOfTime())
+		o.runs.add(f.runsLeft(r))
 	case err != nil:
 		other(err.Error())
 	case len(o.problems) > 0:
@@ -173,6 +183,14 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 		t.Log(f.coverage(r))
 	}
 	return o
+}
+
+// runsLeft counts the runs that the deadline has prevented. r may be nil.
+func (f *faultSearch) runsLeft(r *searchreport.Report) tally {
+	if r == nil || r.Tiers == nil {
+		return f.suite.runsOf(f.subtest)
+	}
+	return tally{left: r.Tiers[searchreport.Core].Cut + r.Tiers[searchreport.Long].Cut}
 }
 
 // lacksRuns reports whether the search has omitted a run that the subtest promises. For the search
@@ -198,12 +216,24 @@ func (f *faultSearch) coverage(r *searchreport.Report) string {
 	return strings.Join(lines, "\n")
 }
 
+// forKafkaGo replaces the remedies that the Writer of kafka-go has no setting for.
+func forKafkaGo(f searchreport.Finding) searchreport.Finding {
+	if slices.Contains([]cause.Remedy{cause.UseIdempotence, cause.UseTransaction, cause.StateInside}, cause.Remedy(f.Remedy)) {
+		f.Remedy = "the Writer of kafka-go has neither idempotence nor transactions, so omit ExactlyOnce or use another client"
+	}
+	f.Others = slices.Clone(f.Others)
+	for i, other := range f.Others {
+		f.Others[i] = forKafkaGo(other)
+	}
+	return f
+}
+
 // problemOfFinding adds the fault, the cause and the replay to the problem of a failed run.
 func problemOfFinding(f searchreport.Finding) *report.Problem {
 	const rowsBeforeFault = 3
 	p := problemOf(&capture.Message{Site: f.Site, Text: f.Message, Symptom: f.Symptom}, nil)
 	p.Whole = fmt.Sprintf("%s\nthe steps around the faults:\n%s\nthe log:\n%s\n", p.Whole, f.Timeline, strings.Join(f.Log, "\n"))
-	p.Log = lastLines(f.Log)
+	p.Log, p.Later = lastLines(f.Log), f.Later
 	if len(f.Schedule) == 0 {
 		return p
 	}
@@ -224,7 +254,9 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 	}
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
 	p.Timeline = steps[:min(len(steps), report.TimelineRows+2)]
-	p.Log = f.Log[min(f.Focus.Log+1, len(f.Log)):] // the lines after the mark of the fault
+	if f.Focus.Log+1 < len(f.Log) {
+		p.Log = f.Log[f.Focus.Log+1:] // the lines after the mark of the fault
+	}
 	return p
 }
 

@@ -27,6 +27,11 @@ import (
 // failGroup stops the run, because the group of these instances does not work. why may be nil.
 func (b *testbed) failGroup(names []string, why *giveUp, format string, args ...any) {
 	p := &report.Problem{Kind: verdict.Unstable, Headline: fmt.Sprintf(format, args...)}
+	s := b.g.State()
+	absent := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(display.MembersNamed(s, name)) > 0 })
+	if len(absent) == 1 {
+		p.Instance = absent[0]
+	}
 	b.reportWait(p, nil, diagnose.Wait{For: diagnose.Members, Size: len(names), Named: names}, why)
 }
 
@@ -49,8 +54,9 @@ func (b *testbed) awaitFetching() {
 func (b *testbed) checkLeft(name string) {
 	res := capture.Run(capture.Config{TB: b.t}, func(t *capture.T) { b.g.RequireLeft(t, name) })
 	if res.Failure != nil && !b.hasNoted(verdict.NotLeft) {
-		p := &report.Problem{Kind: verdict.NotLeft}
+		p := &report.Problem{Kind: verdict.NotLeft, Instance: name}
 		p.SetMessage(res.Failure.Text)
+		p.ShortenMessage("")
 		b.report(p, nil)
 	}
 }

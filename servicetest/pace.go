@@ -23,6 +23,7 @@ type profile struct {
 
 	joins         bool // it is a member of the group, and does not assign partitions itself
 	transactional bool
+	calls         callKinds
 	requests      traffic.Settings
 }
 
@@ -35,6 +36,9 @@ func (p *profile) inputFor(d time.Duration, minimum, maximum int) int {
 }
 
 func (p *profile) backlog() int { return p.inputFor(2*time.Second, minBacklog, 1200) }
+
+// round returns how long an input for each partition takes.
+func (p *profile) round() time.Duration { return p.latency + time.Duration(p.batch/2)*p.perRecord }
 
 func (p *profile) wave() int { return p.inputFor(time.Second, 4, 12) }
 
@@ -55,10 +59,13 @@ type cost struct {
 	rounds int
 }
 
+// usualFaults is the usual number of runs with a fault, without Strict.
+const usualFaults = 11
+
 // expectedTime estimates how long all subtests take.
 func (s *suite) expectedTime() time.Duration {
 	p := s.profile
-	round := p.latency + time.Duration(p.batch/2)*p.perRecord + p.commitLag/2
+	round := p.round() + p.commitLag/2
 	atOnce := max((p.instances+1)/2, 1)
 	if s.clusters != nil {
 		atOnce = min(atOnce, cap(s.clusters))
@@ -70,11 +77,14 @@ func (s *suite) expectedTime() time.Duration {
 		}
 		d := sub.cost.fixed + time.Duration(sub.cost.rounds)*round
 		if sub.runner == searchClusters {
-			const moreRuns, strictRuns, outages = 11, 8, 3
-			sum += moreRuns * (d + p.startup)
+			const strictRuns, outages = 8, 3
+			sum += usualFaults * (d + p.startup)
 			if s.service.Strict {
 				sum += strictRuns*(d+p.startup) + outages*briefOutage
 			}
+		}
+		if s.holdsCalls(sub) {
+			d *= 2
 		}
 		sum += d + p.startup
 		longest = max(longest, d+p.startup)
@@ -94,16 +104,16 @@ func (s *suite) whyInTurn() string {
 }
 
 // explainTime returns the expected time, and a line for each thing that makes it long.
-func (s *suite) explainTime() []string {
+func (s *suite) explainTime(expected time.Duration) []string {
 	p := s.profile
 	if p.instances == 0 {
 		return []string{"the first records have not finished"}
 	}
 	if faketime.Enabled { // the profile has virtual times
-		return []string{"with the build tag faketime, only computing and other processes take real time; raise -timeout"}
+		return []string{"with the build tag faketime, only computing and other processes take real time"}
 	}
 	rounded := func(d time.Duration) time.Duration { return d.Round(time.Second / 10) }
-	lines := []string{fmt.Sprintf("all subtests together may take about %s", s.expectedTime().Round(10*time.Second))}
+	lines := []string{fmt.Sprintf("all subtests together may take about %s", expected.Round(10*time.Second))}
 	add := func(applies bool, format string, args ...any) {
 		if applies {
 			lines = append(lines, fmt.Sprintf(format, args...))
@@ -127,7 +137,7 @@ func (s *suite) logPace() {
 	switch why := s.whyInTurn(); {
 	case !testing.Verbose():
 	case !faketime.Enabled && (s.expectedTime() >= long || s.profile.waitsForBytes()):
-		s.t.Log("servicetest: " + strings.Join(s.explainTime(), "\n"))
+		s.t.Log("servicetest: " + strings.Join(s.explainTime(s.expectedTime()), "\n"))
 	case why != "":
 		s.t.Log("servicetest: the subtests run in turn, because " + why)
 	}

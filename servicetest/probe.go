@@ -13,7 +13,6 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/run/cputime"
-	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -44,17 +43,18 @@ func (s *suite) probe() bool {
 	s.t.Helper()
 	var p profile
 	var probed *testbed // set once the first record has its result
-	stalled := false
+	stalled, hasOmitted := false, false
 	first := subtest{name: "the probe", role: baseline, rules: rules{ignoresCommits: true}, play: func(b *testbed) {
 		p.measureStart(b)
 		probed = b
 		p.measureCommit(b)
 		stalled = !p.measurePace(b)
-		if len(b.contract.DeadLetters) > 0 {
+		hasOmitted = b.input.Next() > int(b.checker.Mark())
+		if len(b.contract.DeadLetters) > 0 && !hasOmitted {
 			b.timeouts = p.extend(b.timeouts)
 			sendInvalid(b, p.backlog())
 		} else if stalled { // a subtest reports that, after the full wait
-			b.t.SkipNow()
+			b.interrupt("the service has stalled")
 		}
 	}}
 	_, cpuBefore := cputime.Used()
@@ -62,11 +62,14 @@ func (s *suite) probe() bool {
 	_, cpu := cputime.Used()
 	if probed != nil {
 		s.known = s.known.with(probed)
-		s.known.stopFails = probed.isStopped["a"] && slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == verdict.Other })
-		p.requests = probed.observer.Settings()
+		s.known.stopFails = probed.isStopped["a"] && o.has(verdict.Other)
+		p.requests, p.calls = probed.observer.Settings(), probed.calls.seen()
 		s.setPace(p, cpu-cpuBefore)
 	}
-	s.print(s.t, first, o.problems)
+	s.print(s.t, first, o)
+	if hasOmitted && s.service.DeadLetter != "" && s.aborted.Err() == nil {
+		s.probeInvalid(first)
+	}
 	switch {
 	case o.skipped && !stalled:
 		s.t.Skip(strings.Join(o.log, "\n"))
@@ -78,6 +81,22 @@ func (s *suite) probe() bool {
 	}
 	s.logPace()
 	return true
+}
+
+// probeInvalid calls sendInvalid on a new cluster. On the first one, an input that the probe has
+// omitted would follow later inputs of its key.
+func (s *suite) probeInvalid(probe subtest) {
+	s.t.Helper()
+	probe.rules.endsWithCrash = true // the first cluster has checked the stop
+	probe.play = func(b *testbed) {
+		defer func() { s.known = s.known.with(b) }()
+		b.commitFirstOffsets()
+		b.input.Send(b.profile.backlog())
+		b.event("one instance had started, and nothing was disturbed")
+		b.start("a")
+		sendInvalid(b, b.profile.backlog())
+	}
+	s.print(s.t, probe, s.onCluster(s.ctx, s.t, probe, false))
 }
 
 // setPace sets the profile and the limits. cpu is the time that the probe's child processes have
@@ -161,13 +180,9 @@ func (p *profile) measurePace(b *testbed) bool {
 	return true
 }
 
-// sendInvalid sends the first n inputs, as Backlog does, to show which of them the service parks.
+// sendInvalid sends the rest of the first n inputs, to show which of them the service parks.
 func sendInvalid(b *testbed, n int) {
-	numbers := make([]int, n)
-	for i := range numbers {
-		numbers[i] = i
-	}
-	b.input.SendUnsent(numbers...)
+	b.input.Send(n - b.input.Next())
 	b.awaitResults()
 	if slices.ContainsFunc(b.checker.Inputs(), func(in *verdict.Input) bool { return !in.HasResult() }) {
 		b.awaitDone() // only its commit shows that an input will get no dead letter

@@ -3,6 +3,7 @@ package servicetest
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
@@ -15,25 +16,39 @@ import (
 
 // findings are what a run has shown so far.
 type findings struct {
-	notes         []report.Note
-	noted         []*report.Problem // those after which the run has gone on
-	risk          *report.Problem   // the first finding that only Strict would fail
-	ignored       *report.Problem   // the first unknown output since the event, if the rules allow it
-	circumstances *report.Problem   // of a failure that the cluster or the user has reported
-	hasFailed     bool              // with a problem of its own
-	wasSkipped    bool
+	noted          []*report.Problem // those after which the run has gone on
+	risk           *report.Problem   // the first finding that only Strict would fail
+	ignored        *report.Problem   // the first unknown output since the event, if the rules allow it
+	hasFailed      bool              // with a problem of its own
+	wasSkipped     bool
+	wasInterrupted bool // the suite has skipped it, and not the user
 }
 
 // event says what the workload is about to do. A problem names the latest event before it.
 func (b *testbed) event(format string, args ...any) {
+	if fmt.Sprintf(format, args...) != b.observer.LatestNote() {
+		b.endEvent()
+	}
+	b.beginEvent(format, args...)
+}
+
+// beginEvent is event for a moment that must not pass. It does not read the store.
+func (b *testbed) beginEvent(format string, args ...any) {
 	b.ignored = nil
-	b.notes = append(b.notes, report.Note{At: b.k.Now(), Text: fmt.Sprintf(format, args...)})
+	b.observer.Note(report.Note{At: b.k.Now(), Text: fmt.Sprintf(format, args...)})
+}
+
+// endEvent looks for the extra effects of the current event. In a search, the event is the fault.
+func (b *testbed) endEvent() {
+	if len(b.faults) == 0 && b.rules.duplicates != ignored {
+		b.observer.EndEvent(b.checker.Limited())
+	}
 }
 
 func (b *testbed) evidence() *report.Evidence {
 	e := b.observer.Evidence()
-	e.InputAt, e.Owners, e.Notes = b.checker.InputAt, b.checker.Owners(), b.notes
-	e.WhyOnce = b.rules.whyOnce
+	e.InputAt, e.Owners, e.WhyOnce = b.checker.InputAt, b.checker.Owners(), b.rules.whyOnce
+	e.IsDatabase = (b.profile.calls | b.calls.seen()) == otherCalls
 	return &e
 }
 
@@ -74,9 +89,19 @@ func (b *testbed) conclude(p *report.Problem) {
 	b.noted = append(b.noted, p)
 }
 
+// explain adds the event, the timeline, and the state and the log of the instance to a problem.
 func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 	b.evidence().Explain(p, about)
-	p.Whole = b.k.Timeline()
+	p.Whole, p.Log = b.k.Timeline(), lastLines(b.t.Tail(p.Instance))
+	if p.State == nil {
+		w := diagnose.Wait{For: diagnose.Nothing, Group: b.service.Group, Process: p.Instance, Unfinished: true}
+		_, _, state := b.diagnose(w).Explain(w)
+		p.State = state.Lines()
+	}
+}
+
+func (b *testbed) diagnose(w diagnose.Wait) diagnose.Cluster {
+	return core.Of(b.k).Diagnose(w, b.service.In)
 }
 
 // fail stops the run. The problem travels with the failure, also through a search.
@@ -87,22 +112,29 @@ func (b *testbed) fail(p *report.Problem) {
 	b.t.Fatal(symptom.Attach(p, s))
 }
 
+// interrupt ends a run that has no verdict.
+func (b *testbed) interrupt(why any) {
+	b.wasInterrupted = true
+	b.t.Skip(why)
+}
+
 func (b *testbed) misuse(format string, args ...any) {
 	b.fail(&report.Problem{Kind: verdict.Misuse, Signature: format, Headline: fmt.Sprintf(format, args...)})
 }
 
 // reportWait reports the problem of a wait that has given up, with what the broker knows about it.
 func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose.Wait, why *giveUp) {
-	const loop = 3 // failures of an instance
 	w.Group = b.service.Group
-	ends, state := core.Of(b.k).Explain(w, b.service.In)
-	isLooping := b.summary().restarts >= loop && len(ends) > 0
+	cluster := b.diagnose(w)
+	ends, causes, state := cluster.Explain(w)
+	p.State = state.Lines()
 	switch {
 	case why != nil && why.exited != "":
 		p.LeadWithExit(why.exited)
 		ends = nil
-	case isLooping && p.Cause == "":
-		p.Cause, ends = ends[0], ends[1:]
+	case p.Cause == "":
+		p.Cause = failureLoop(cluster.Processes, p.Instance, why)
+		ends = slices.DeleteFunc(slices.Clone(ends), func(line string) bool { return line == p.Cause })
 	}
 	if b.ignored != nil { // it may be a wrong version of the missing one
 		p.Facts = append(p.Facts, b.ignored.Headline+": "+b.ignored.Facts[0])
@@ -111,18 +143,42 @@ func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose
 		p.Facts = append(p.Facts, fmt.Sprintf("the test waited %s for it; WaitLimit in Service.Options extends that time", why.waited))
 	}
 	b.explain(p, about)
-	p.Facts = slices.Concat(p.Facts, ends, state)
+	p.Facts = slices.Concat(p.Facts, ends, causes)
 	b.conclude(p)
 }
 
-// noteEnd keeps the circumstances of a failure that the testbed has not reported itself, before the
+// failureLoop describes an instance that still keeps failing, or returns "". It considers only the
+// instance with a name, unless that is empty. why may be nil.
+func failureLoop(all []diagnose.Process, name string, why *giveUp) string {
+	const loop = 3 // failures
+	recently := 5 * time.Second
+	if why != nil {
+		recently = why.waited / 2
+	}
+	for _, p := range all {
+		isLooping := p.Failures >= loop && time.Since(p.LastFailureAt) <= recently
+		if isLooping && (name == "" || name == p.Name) {
+			return p.DescribeFailures()
+		}
+	}
+	return ""
+}
+
+// noteEnd adds the circumstances to a failure that the testbed has not reported itself, before the
 // cleanups change them.
 func (b *testbed) noteEnd() {
+	if len(b.noted) > 0 {
+		b.t.Cleanup(b.t.MarkFailed) // the user's cleanups follow
+	}
 	b.wasSkipped = b.t.Skipped() && !b.t.Failed()
-	if !b.t.Failed() || b.hasFailed || b.input == nil {
+	first := b.t.Result().Failure
+	if first == nil || b.hasFailed || b.input == nil {
 		return
 	}
 	p := &report.Problem{Kind: verdict.Other}
+	if failure, ok := first.Symptom.Detail.(*core.ProcessFailure); ok {
+		p.Instance = failure.Name
+	}
 	if results, _ := b.checker.Left(b.checker.Mark()); results > 0 {
 		oldest := b.checker.Unfinished(b.checker.Mark())
 		p.LacksResults = true
@@ -130,8 +186,9 @@ func (b *testbed) noteEnd() {
 	}
 	b.explain(p, nil)
 	if blocker := blockerOf(b.g.State()); blocker != "" && b.isSettling {
-		_, state := core.Of(b.k).Explain(diagnose.Wait{For: diagnose.Members, Group: b.service.Group}, b.service.In)
-		p.Facts = slices.Concat([]string{blocker}, p.Facts, state)
+		w := diagnose.Wait{For: diagnose.Members, Group: b.service.Group}
+		_, causes, state := b.diagnose(w).Explain(w)
+		p.Facts, p.State = slices.Concat([]string{blocker}, p.Facts, causes), state.Lines()
 	}
-	b.circumstances = p
+	b.t.Annotate(problemOf(first, p))
 }

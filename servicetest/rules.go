@@ -45,6 +45,8 @@ var (
 	incidentRules    = rules{duplicates: excused, restarts: afterError}
 	// uncertainWriteRules apply if the service may not know whether its write has taken effect.
 	uncertainWriteRules = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
+	// heldCallRules accept whatever follows if the service's own timeout ends the call, except a loss.
+	heldCallRules = rules{duplicates: ignored, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
 )
 
 // A severity is what a finding means for its run.

@@ -22,8 +22,8 @@ import (
 // there must be no other output. A duplicate fails the first two subtests, and an error of an
 // instance fails the first four.
 //
-// With Strict, Faults also tries outages, lost responses and the HTTP status 503, and these
-// subtests run:
+// With Strict, Faults also tries outages, lost responses and the HTTP status 503. ScaleOut and
+// RollingRestart also hold a call to a store during their event, and these subtests run:
 //
 //	OddInput        a tombstone, a truncated value or a missing field must not stop the service
 //	AbortedInput    it must ignore aborted transactions, and cross gaps in the offsets
@@ -50,8 +50,14 @@ func Run(t *testing.T, service Service) {
 	subtests := service.subtests()
 	if !s.probe() {
 		for _, sub := range subtests {
-			t.Run(sub.name, func(t *testing.T) { t.Skip("the first record has failed") })
+			t.Run(sub.name, func(t *testing.T) {
+				if s.runs.left > 0 {
+					s.runs.add(s.runsOf(sub))
+				}
+				t.Skip("the probe has failed before its first result")
+			})
 		}
+		s.summarize()
 		return
 	}
 	if s.profile.instances > 2 { // the subtest that mostly waits must not wait for its turn too
@@ -74,6 +80,15 @@ func Run(t *testing.T, service Service) {
 		})
 	}
 	wg.Wait()
+	s.summarize()
+}
+
+func (s *suite) summarize() {
+	t := s.t
+	t.Helper()
+	if s.runs.left > 0 {
+		t.Error("servicetest: " + s.explainDeadline())
+	}
 	if summary := s.report.Summary(); summary != "" {
 		t.Error("servicetest: " + strings.TrimSuffix(summary, "\n"))
 	}

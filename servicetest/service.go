@@ -29,8 +29,8 @@ import (
 // Setup. They must report failures to the t that they receive.
 type Service struct {
 	// Options configure each cluster, and must create the topic In. [fakekafka.WaitLimit] is how long
-	// a working service may make no progress; the default is 12 seconds. Each cluster gets its own copy
-	// of a [fakekafka.DataDir].
+	// a working service may make no progress; the default is 12 seconds. Above 30 seconds, it also
+	// raises the limit of a stop in an outage. Each cluster gets its own copy of a [fakekafka.DataDir].
 	Options []fakekafka.Option
 
 	// Start starts an instance with this name, with [fakekafka.Cluster.Go] or [fakekafka.Cluster.Exec].
@@ -75,14 +75,16 @@ type Service struct {
 	// compares only outputs that have equal keys too.
 	Ordered bool
 
-	// ExactlyOnce forbids duplicates even after a disturbance.
+	// ExactlyOnce forbids duplicates even after a disturbance. A duplicate after a write has lost its
+	// connection fails only with Strict, and is otherwise logged as a risk.
 	ExactlyOnce bool
 
 	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also
 	// fails an Ordered that has compared nothing.
 	Strict bool
 
-	// Skip names subtests to leave out, so that the test's code shows each accepted risk.
+	// Skip names subtests to leave out, so that the test's code shows each accepted risk. If it
+	// names RollingRestart, an instance may also fail at the stop that ends another subtest.
 	Skip []string
 }
 

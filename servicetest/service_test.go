@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 func TestInvalidService(t *testing.T) {
@@ -91,4 +93,9 @@ func TestResetMayStartAProcess(t *testing.T) {
 		},
 	}
 	require.Contains(t, firstFailure(t, service), "Start must return")
+}
+
+func TestDeadlineAsksForMoreTime(t *testing.T) {
+	s := &suite{realStart: faketime.RealNow().Add(-time.Hour), runs: tally{done: 10, left: 30}, profile: profile{instances: 1}}
+	require.Regexp(t, `^10 runs done and 30 left after 1h0m\d+s; try go test -timeout 3h.*\n.*may take about 4h`, s.explainDeadline())
 }

@@ -37,6 +37,7 @@ func (b *testbed) holdAfterPoll(name string) bool {
 	defer func(window int) { b.window = window }(b.window)
 	b.window = 0
 	b.awaitResults()
+	b.endEvent()
 	b.linger(moment, never) // it commits, and polls again
 	b.checks.armed.Store(name, true)
 	b.input.SendToAllValid()

@@ -102,7 +102,7 @@ func longOutage(b *testbed) {
 		b.t.Cleanup(func() { <-stopped })
 		if !b.linger(b.stopLimit, func() bool { return concurrent.Closed(stopped) }) {
 			p := &report.Problem{
-				Kind:     verdict.SlowStop,
+				Kind: verdict.SlowStop, Instance: busy,
 				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, which began while the brokers were unreachable", busy, b.stopLimit),
 				Facts:    []string{fmt.Sprintf("to accept a slower stop, put a WaitLimit above %s in Service.Options", b.stopLimit)},
 			}

@@ -16,6 +16,8 @@ type subtest struct {
 	needs    []need
 	cost     cost // of one run
 	isStrict bool
+	// withCall is a second run, for Strict and a service that calls another system. It may be nil.
+	withCall *subtest
 }
 
 // A role says what the failure of a subtest means for the others.
@@ -49,9 +51,11 @@ var subtests = []subtest{{
 }, {
 	name: "ScaleOut", play: scaleOut, cost: cost{5 * time.Second, 4},
 	rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
+	withCall: &subtest{play: rebalanceDuringCall, rules: heldCallRules},
 }, {
 	name: rollingRestartName, play: rollingRestart, cost: cost{5 * time.Second, 8},
 	rules: deploymentRules, needs: []need{needsMembers},
+	withCall: &subtest{play: stopDuringCall, rules: heldCallRules},
 }, {
 	name: "Zombie", play: zombie, cost: cost{4 * time.Second, 6},
 	rules: incidentRules, needs: []need{needsMembers},
@@ -133,4 +137,9 @@ func subtestNames() (names []string) {
 // ones.
 func (s *Service) subtests() []subtest {
 	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool { return sub.isStrict && !s.Strict })
+}
+
+// holdsCalls reports whether a subtest has its second run.
+func (s *suite) holdsCalls(sub subtest) bool {
+	return sub.withCall != nil && s.service.Strict && s.profile.calls != 0
 }

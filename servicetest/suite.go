@@ -13,13 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search"
-	"github.com/fakekafka/fakekafka/internal/search/capture"
-	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -27,9 +24,10 @@ import (
 // A suite is what the subtests of one Run share. The probe sets its fields. The subtests only read
 // them, and add to the report.
 type suite struct {
-	t       *testing.T
-	service Service
-	began   faketime.Mark
+	t         *testing.T
+	service   Service
+	began     faketime.Mark
+	realStart time.Time
 
 	profile   profile
 	known     knowledge
@@ -47,6 +45,7 @@ type suite struct {
 
 	mu     sync.Mutex
 	report report.Report
+	runs   tally
 }
 
 func newSuite(t *testing.T, service Service) (*suite, error) {
@@ -60,7 +59,7 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 		short = o.WaitLimit
 	}
 	s := &suite{
-		t: t, service: service, began: faketime.NewMark(),
+		t: t, service: service, began: faketime.NewMark(), realStart: faketime.RealNow(),
 		// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
 		timeouts:         wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)},
 		stopLimit:        max(defaultStopLimit, short),
@@ -97,25 +96,6 @@ func (s *suite) admit() (done func()) {
 	return func() { <-s.clusters }
 }
 
-func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
-	limit := s.timeouts.Long // of a stop
-	if r.timesStop {
-		limit = max(limit, s.stopLimit+defaultStopLimit)
-	}
-	harness := core.Set(func(o *core.Options) {
-		o.NoProcessErrors = r.restarts == noRestart
-		o.Harness = new(core.Harness)
-	})
-	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), harness}, more)
-}
-
-// An outcome is the result of a subtest or of the probe.
-type outcome struct {
-	problems []*report.Problem
-	skipped  bool
-	log      []string
-}
-
 func (s *suite) run(t *testing.T, sub subtest) {
 	if why := s.whySkipped(sub); why != "" {
 		t.Skip(why)
@@ -128,87 +108,36 @@ func (s *suite) run(t *testing.T, sub subtest) {
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		t.Skip(context.Cause(ctx))
-	case ctx.Err() != nil:
-		o.problems = []*report.Problem{s.outOfTime()}
 	case sub.runner == noCluster:
 		o = s.checkAcks(t)
+	case ctx.Err() != nil:
+		o = outcome{problems: []*report.Problem{outOfTime()}, runs: s.runsOf(sub)}
 	case sub.runner == searchClusters:
 		o = s.search(ctx, t, sub)
 	default:
 		o = s.onCluster(ctx, t, sub, testing.Verbose())
+		hasEnded := o.skipped || slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return !p.Kind.AllowsMore() })
+		if o.has(verdict.OutOfTime) {
+			o.runs = s.runsOf(sub)
+		} else if s.holdsCalls(sub) && !hasEnded {
+			o.add(s.onCluster(ctx, t, *sub.withCall, testing.Verbose()))
+		}
 	}
-	s.print(t, sub, o.problems)
+	s.print(t, sub, o)
 	if o.skipped {
 		t.SkipNow() // the log has the reason
 	}
 }
 
-// onCluster plays a workload on a new cluster. It keeps all failures from t. With echo, t gets the
-// log.
-func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo bool) outcome {
-	config := capture.Config{TB: t, Name: t.Name(), ProcessWide: s.allowProcessWide}
-	if echo {
-		config.Echo = t.Output()
-	}
-	b := s.newTestbed(ctx, sub.rules, s.known)
-	res := capture.Run(config, func(t *capture.T) {
-		k := fakekafka.Start(t, s.options(sub.rules, core.Option(func(o *core.Options) (err error) {
-			o.Harness.WrapContext = b.checks.wrap
-			if storage := &o.Broker.Storage; storage.Path != "" {
-				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
-			}
-			return err
-		}))...)
-		defer func() {
-			if t.Failed() || t.Skipped() { // a graceful stop could only delay the report
-				k.Close()
-			}
-		}()
-		b.run(t, k, sub.play)
-	})
-	o := outcome{problems: b.noted, skipped: res.Skipped, log: res.Log}
-	if res.Failure != nil && !b.wasSkipped { // after a skip, the close of the cluster causes errors
-		o.problems = append(o.problems, problemOf(res.Failure, b.circumstances))
-	}
-	for _, p := range o.problems {
-		if !echo && !p.Kind.AllowsMore() { // only a problem that has ended the run is at the end of the log
-			p.Log = lastLines(res.Log)
-			p.Whole += "\nthe end of the log:\n" + strings.Join(res.Log, "\n")
-		}
-	}
-	return o
-}
-
-func lastLines(log []string) []string { return log[max(0, len(log)-report.LogLines):] }
-
-// problemOf returns the problem that a testbed has attached to a failure. For a failure of the
-// cluster or of the user's own code, it completes the circumstances, which may be nil.
-func problemOf(m *capture.Message, circumstances *report.Problem) *report.Problem {
-	if p, ok := m.Symptom.Detail.(*report.Problem); ok {
-		return new(*p)
-	}
-	p := &report.Problem{Kind: verdict.Other}
-	if circumstances != nil {
-		p = circumstances
-	}
-	p.Signature = m.Signature()
-	p.LacksResults = p.LacksResults && !m.Symptom.Opaque // the user's assertion may be about anything
-	text := m.Text
-	if m.Site != "" {
-		text = m.Site + ": " + text
-	}
-	p.SetMessage(text)
-	return p
-}
-
 // print fails t with its problems, and skips the other disturbances if they would only repeat one.
-func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
+func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	slices.SortStableFunc(problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
+	s.runs.add(o.runs)
+	slices.SortStableFunc(o.problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
 	var whole []string
-	for _, p := range problems {
+	for _, p := range o.problems {
 		if sub.role == special && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
 			p.Signature = sub.name
 		}
@@ -236,12 +165,5 @@ func (s *suite) print(t *testing.T, sub subtest, problems []*report.Problem) {
 	}
 	if err := os.WriteFile(filepath.Join(t.ArtifactDir(), "timeline.txt"), []byte(strings.Join(whole, "\n")), 0o600); err != nil {
 		t.Logf("servicetest: cannot save the timeline: %v", err)
-	}
-}
-
-func (s *suite) outOfTime() *report.Problem {
-	return &report.Problem{
-		Kind: verdict.OutOfTime, Headline: "inconclusive: the time of go test -timeout is over",
-		Event: "the deadline of go test", Facts: s.explainTime(),
 	}
 }

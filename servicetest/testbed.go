@@ -36,6 +36,7 @@ type testbed struct {
 	apps       map[string]*fakekafka.App
 	isStopped  map[string]bool // the instances that must stay down
 	checks     checks
+	calls      calls
 	maxMembers int  // that the group has had
 	window     int  // waits send more input while fewer than this many results are missing
 	isSettling bool // it is waiting for a stable group
@@ -48,16 +49,15 @@ type conditions struct {
 	profile   profile
 	known     knowledge
 	timeouts  wait.Timeouts
-	stopLimit time.Duration   // in an outage
-	ctx       context.Context // its cancellation skips the run, and its deadline fails it
-	outOfTime func() *report.Problem
+	stopLimit time.Duration     // in an outage
+	ctx       context.Context   // its cancellation skips the run, and its deadline fails it
 	faults    schedule.Schedule // of a run of the search
 }
 
 func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testbed {
 	c := conditions{
 		service: s.service, rules: r, profile: s.profile, known: known,
-		timeouts: s.timeouts, stopLimit: s.stopLimit, ctx: ctx, outOfTime: s.outOfTime,
+		timeouts: s.timeouts, stopLimit: s.stopLimit, ctx: ctx,
 	}
 	if r.waitsLong {
 		c.timeouts.Short = c.timeouts.Long
@@ -98,7 +98,10 @@ func (b *testbed) setUp() {
 	}
 	b.checker = verdict.New(b.contract)
 	b.observer = traffic.NewObserver(b.t, b.k, s.Group, b.contract, source)
-	b.input = traffic.NewSender(b.t, b.k, s.In, source, func(in verdict.Input) { b.check(b.checker.Sent(in)) })
+	b.input = traffic.NewSender(b.t, b.k, s.In, source, func(in verdict.Input) {
+		b.observer.Sent(in.Number)
+		b.check(b.checker.Sent(in))
+	})
 	if len(b.faults) > 0 {
 		b.disturb()
 	}
@@ -122,11 +125,21 @@ func (b *testbed) commitFirstOffsets() {
 
 func (b *testbed) start(name string) {
 	var app *fakekafka.App
-	paced(b.t, b.k, "Start", func(t testing.TB) { app = b.service.Start(t, b.k, name) })
+	paced(b.t.Source(name), b.k, "Start", func(t testing.TB) { app = b.service.Start(t, b.k, name) })
 	if app == nil || app.Process() == nil || app.Process().Name() != name {
 		b.misuse("Service.Start must return the result of k.Go or k.Exec, called with the name %q", name)
 	}
 	b.apps[name] = app
+}
+
+// restart starts an instance that is down, or has never run.
+func (b *testbed) restart(name string) {
+	delete(b.isStopped, name)
+	if app := b.apps[name]; app != nil {
+		_ = app.Restart()
+	} else {
+		b.start(name)
+	}
 }
 
 // end stops instances at the same time, and keeps them down.
@@ -179,9 +192,10 @@ func (b *testbed) underTraffic(event func()) {
 }
 
 // pileUp gives the instances more work than they have begun. When it returns, a write or commit of
-// each is still delayed.
+// each is still delayed. Call beginEvent next.
 func (b *testbed) pileUp() {
 	const moment = 100 * time.Millisecond
+	b.endEvent()
 	defer b.delayWork(3 * moment)()
 	for range 2 {
 		b.input.SendToAll(b.window / 2)
@@ -209,13 +223,18 @@ func (b *testbed) finish() {
 	if slices.Contains(b.service.Skip, rollingRestartName) { // the user accepts a failing stop
 		core.Of(b.k).Options.Harness.AcceptsErrors.Store(true)
 	}
-	b.event("the instances were stopped at the end")
+	b.endEvent()
+	b.observer.Note(report.Note{At: b.k.Now(), Text: "the instances were stopped at the end", IsFinal: true})
 	b.end(sorted.Keys(b.apps)...)
 	if !b.rules.ignoresRemovals {
 		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
 		b.check(b.checker.Close())
 	}
-	if len(b.noted) == 0 {
-		b.t.Logf("servicetest: %s", b.summary())
+	if len(b.noted) > 0 {
+		return
 	}
+	if text := b.evidence().CommitOutOfOrder(); text != "" {
+		b.t.Log("servicetest: risk: commits are out of order, so a restart can repeat input: " + text)
+	}
+	b.t.Logf("servicetest: %s", b.summary())
 }

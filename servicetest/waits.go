@@ -22,9 +22,9 @@ func (b *testbed) step() {
 	case b.t.Failed(): // the cluster or the user has reported a failure
 		b.t.FailNow()
 	case errors.Is(err, context.DeadlineExceeded):
-		b.fail(b.outOfTime())
+		b.fail(outOfTime())
 	case err != nil:
-		b.t.Skip(context.Cause(b.ctx))
+		b.interrupt(context.Cause(b.ctx))
 	}
 	if b.rules.restarts == afterAnyEnd {
 		if name := b.exitedInstance(); name != "" {

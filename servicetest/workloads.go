@@ -2,12 +2,14 @@ package servicetest
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -47,8 +49,18 @@ func (b *testbed) checkRisks() {
 		b.t.Log("servicetest: risk: " + unordered)
 	}
 	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
-		b.t.Log("servicetest: risk: cannot check the dead letters, because none of them names or contains an input")
+		b.t.Log("servicetest: risk: cannot check the dead letters, because " + b.whyNoneIsParked())
 	}
+}
+
+func (b *testbed) whyNoneIsParked() string {
+	if b.checker.Summary().UnmatchedLetters > 0 {
+		return "none of them names or contains an input"
+	}
+	if others := b.evidence().OtherTopics; len(others) > 0 {
+		return "the service has written none; these other topics have records: " + textfmt.JoinFirst(others, textfmt.MaxItems)
+	}
+	return "the service has written none"
 }
 
 func trickle(b *testbed) {
@@ -82,7 +94,7 @@ func scaleOut(b *testbed) {
 	b.startWorking("a")
 	b.underTraffic(func() {
 		b.pileUp()
-		b.event(`instance "b" had started beside "a", which had work in progress`)
+		b.beginEvent(`instance "b" had started beside "a", which had work in progress`)
 		b.start("b")
 		b.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
 		b.requireRejoins("a", "b")
@@ -97,7 +109,7 @@ func rollingRestart(b *testbed) {
 	b.startWorking("a", "b")
 	replace := func(name, when string) {
 		mustLeave := !b.staysByDesign(name)
-		b.event("instance %q was told to stop %s, and was then started again", name, when)
+		b.beginEvent("instance %q was told to stop %s, and was then started again", name, when)
 		b.meanwhile(func() { _ = b.apps[name].Stop() })
 		if mustLeave {
 			b.checkLeft(name)
@@ -124,7 +136,7 @@ func zombie(b *testbed) {
 	name := b.working("a")
 	b.underTraffic(func() {
 		b.pileUp()
-		b.event("instance %q was paused with work in progress until its session expired, and was then resumed", name)
+		b.beginEvent("instance %q was paused with work in progress until its session expired, and was then resumed", name)
 		paused := b.apps[name].Process()
 		_ = b.g.Member(name).Pause()
 		b.linger(time.Second/4, never) // its next write and commit are now held
@@ -156,7 +168,7 @@ func outage(b *testbed, length time.Duration, during func(busy string)) {
 		b.pileUp()
 		b.window += b.unhandled() // so that input also arrives during the outage
 		fetches.Remove()
-		b.event("all brokers refused connections for %s", length)
+		b.beginEvent("all brokers refused connections for %s", length)
 		var brokers sync.WaitGroup
 		b.t.Cleanup(brokers.Wait)
 		for _, broker := range core.Of(b.k).Brokers() {
@@ -177,10 +189,7 @@ func brokenWrites(b *testbed) {
 	if b.service.Strict {
 		length = briefOutage
 	}
-	b.startWorking("a")
-	b.disturb()
 	writes := func() *fakekafka.FaultRule { return b.k.On(fakekafka.Produce).From("a").Optional() }
-	// The input is valid, so that an invalid one is left for the last part.
 	breakWrites := func(d time.Duration, rules ...*fakekafka.FaultRule) {
 		for range b.profile.inputFor(time.Second/4, 1, 3) {
 			b.input.SendToAllValid()
@@ -192,6 +201,26 @@ func brokenWrites(b *testbed) {
 		b.input.SendToAllValid() // its commit passes over any input that the service has dropped
 		b.awaitResults()
 	}
+	if len(b.known.invalid) == 0 {
+		b.startWorking("a")
+		b.disturb()
+	} else { // this part is first, because any other input may come after the only invalid one
+		b.commitFirstOffsets()
+		b.input.Send(sorted.Keys(b.known.invalid)[0])
+		b.event("1 instance had started")
+		b.start("a")
+		b.awaitResults()
+		b.disturb()
+		var rules []*fakekafka.FaultRule
+		for _, topic := range b.contract.DeadLetters {
+			rules = append(rules, writes().Topic(topic).Drop())
+		}
+		b.event("each write of a dead letter had lost its connection for %s, while commits worked", length)
+		b.input.Send(1)
+		isHandled, hasActed := b.handledSoFar(), func(rule *fakekafka.FaultRule) bool { return rule.Count() > 0 }
+		b.await(func() bool { return slices.ContainsFunc(rules, hasActed) || isHandled() })
+		breakWrites(length, rules...)
+	}
 	if b.contract.Out != "" {
 		b.event("one write had lost its connection before the broker stored it")
 		breakWrites(time.Second, writes().Times(1).Drop())
@@ -199,14 +228,5 @@ func brokenWrites(b *testbed) {
 		breakWrites(time.Second, writes().Times(1).LoseReply())
 		b.event("each write had lost its connection for %s, while commits worked", length)
 		breakWrites(length, writes().Drop())
-	}
-	if len(b.known.invalid) > 0 {
-		var rules []*fakekafka.FaultRule
-		for _, topic := range b.contract.DeadLetters {
-			rules = append(rules, writes().Topic(topic).Drop())
-		}
-		b.event("each write of a dead letter had lost its connection for %s, while commits worked", length)
-		b.input.SendUnsent(sorted.Keys(b.known.invalid)[0])
-		breakWrites(length, rules...)
 	}
 }

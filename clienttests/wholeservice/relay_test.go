@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -38,6 +40,8 @@ type relay struct {
 	isStrict           bool  // it has what Service.Strict needs
 	exitsAtLostWrite   bool  // without an error
 	minBytes           int32 // of a fetch, which then waits 2 s
+	dropsStale         bool  // an input that follows a later one of its key
+	resendsWrites      bool  // it has no idempotence
 	hasInvalid         bool  // it parks each input that ends in 7
 
 	// The bugs.
@@ -125,6 +129,7 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.isStrict, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	add(r.dropsLostWrite || r.dropsLostLetter || r.exitsAtLostWrite, kgo.DisableIdempotentWrite(), kgo.RecordRetries(1))
 	add(r.skipsFinalCommit, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) {}))
+	add(r.resendsWrites, kgo.DisableIdempotentWrite())
 	add(r.static, kgo.InstanceID(p.Name()))
 	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
@@ -153,7 +158,7 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 		defer closing.Stop()
 		defer context.AfterFunc(ctx, func() { closing.Reset(5 * time.Second) })()
 	}
-	next := map[int32]int64{}
+	next, latest := map[int32]int64{}, map[string]int{}
 	for polls := 0; ; polls++ {
 		began := time.Now()
 		fetches := cl.PollFetches(ctx)
@@ -174,7 +179,12 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 			}
 			next[in.Partition] = in.Offset + 1
 		}
-		err := r.write(p, cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))])
+		batch := slices.DeleteFunc(slices.Clone(records), func(in *kgo.Record) bool {
+			n, _ := strconv.Atoi(string(in.Value))
+			latest[string(in.Key)] = max(latest[string(in.Key)], n)
+			return r.dropsStale && n < latest[string(in.Key)]
+		})
+		err := r.write(p, cl, batch[:min(len(batch), cmp.Or(r.maxBatch, len(batch)))])
 		if r.exitsAtLostWrite && err != nil {
 			return nil
 		}

@@ -131,6 +131,20 @@ var runs = []run{
 		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.Skip = true, []string{"Acks", "NewGroup"} }},
 	{name: "exits at a lost write", relay: relay{exitsAtLostWrite: true}, only: "BrokenWrites"},
 	{name: "an HTTP status needs Strict", relay: relay{ignoresStatus: true}, only: "Faults"},
+	{name: "drops stale input", relay: relay{hasInvalid: true, dropsStale: true}, only: "BrokenWrites", want: []string{` 1 parked`},
+		change: func(_ *testing.T, s *servicetest.Service) { // the first input is the only invalid one
+			input, output := s.Input, s.Output
+			s.Input = func(i int) fakekafka.Record { return input(max(7, 10*i+2)) }
+			s.Output = func(i int) []fakekafka.Record { return output(max(7, 10*i+2)) }
+		}},
+	{name: "a resent write is a risk", relay: relay{resendsWrites: true}, only: "BrokenWrites", want: []string{`risk: .*duplicate output.*after the broker stored it`},
+		change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true }},
+	{name: "accepted error at shutdown", relay: relay{failsAtShutdown: true}, only: "ScaleOut|Faults",
+		change: func(_ *testing.T, s *servicetest.Service) { s.Skip = []string{"RollingRestart"} }},
+	{name: "accepted slow stop", only: "LongOutage", change: func(_ *testing.T, s *servicetest.Service) {
+		s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(2*time.Minute))
+	}},
+	{name: "held calls", change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
 	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
 		callsSetenv(t, s)
@@ -168,6 +182,14 @@ var runs = []run{
 		want: []string{`input 7 .* has no dead letter`, `event: each write of a dead letter`}},
 
 	// These need Strict.
+	{name: "resends a write", relay: relay{resendsWrites: true}, only: "BrokenWrites", fails: true, want: []string{`duplicate output, although ExactlyOnce`},
+		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.ExactlyOnce = true, true }},
+	{name: "drops a batch at a stop", change: sink{dropsAtStop: true}.replace, only: "RollingRestart", fails: true,
+		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
+	{name: "drops a batch in a rebalance", change: sink{dropsAtRevoke: true}.replace, only: "ScaleOut", fails: true,
+		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
+	{name: "repeats an old effect", change: sink{repeatsInB: true}.replace, only: "ScaleOut", fails: true,
+		want: []string{`duplicate effect.*\s+event: instance "b" had started`, `afterwards:\s+sink_test.go:\d+: failed: true`}},
 	{name: "ignores a status", relay: relay{ignoresStatus: true}, change: strict, only: "Faults", fails: true,
 		want: []string{anInput + `has no output`, `event: a received 503`}},
 	{name: "fails at a tombstone", relay: relay{failsAtTombstone: true}, change: strict, only: "OddInput", fails: true,
@@ -181,7 +203,7 @@ var runs = []run{
 		want: []string{`input 0 .* has no output`, `auto.offset.reset=earliest`}},
 	{name: "repeats after a stop", relay: relay{autoCommits: true, skipsFinalCommit: true}, change: strict, only: "CleanStop", fails: true,
 		want: []string{`has a duplicate output, although its instance had finished it before a clean stop`}},
-	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`}},
+	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`, `WaitLimit above 30s`}},
 	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1`}},
 	{name: "compares no order", relay: relay{changesKeys: true}, change: strict, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
 

@@ -75,9 +75,8 @@ type Test interface {
 	Pattern(record any) match.Pattern
 	// View returns a topic as a *fakekafka.TopicHandle reads it.
 	View(topic any) match.Topic
-	// Explain returns the lines that a failed wait for a group shows: the ends of processes, and then
-	// the other causes with the state of the instances. It considers only the lag of one topic.
-	Explain(w diagnose.Wait, topic string) (ends, state []string)
+	// Diagnose returns what explains a failed wait for a group. It considers only the lag of one topic.
+	Diagnose(w diagnose.Wait, topic string) diagnose.Cluster
 	// ProduceInTransaction writes a fakekafka.Record to its partition, in a transaction that it then
 	// commits or aborts.
 	ProduceInTransaction(topic string, record any, commit bool) error

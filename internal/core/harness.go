@@ -11,6 +11,16 @@ import (
 type Harness struct {
 	// WrapContext, if set, replaces the ctx of each incarnation of a process.
 	WrapContext func(ctx context.Context, process string) context.Context
+	// BeforeStep, if set, is called before each call of a process to another system. It may block. Its
+	// error replaces the call.
+	BeforeStep func(p Process, name string, call Call) error
 	// AcceptsErrors turns NoProcessErrors off. A panic still fails the test.
 	AcceptsErrors atomic.Bool
+}
+
+// ProcessFailure is the detail of the symptom with which a process fails the test of a Harness.
+type ProcessFailure struct {
+	Name    string
+	Summary string // the error in one line
+	Panic   string // the first line of a child's panic, or ""
 }

@@ -21,7 +21,7 @@ type layer struct{ folder, entries string }
 var layers = []layer{
 	{"internal", "concurrent sorted timerheap"},
 	{"internal", "groupcontrol kafka/... run/... text/..."},
-	{"internal", "security/..."},
+	{"internal", "run/supervisor security/..."},
 
 	// Kafka's rules, as state machines.
 	{"", "assignors fetchsession partitionlog transactions"},

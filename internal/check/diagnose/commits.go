@@ -21,14 +21,15 @@ import (
 // cause is in the application, and whether the application is stuck or slow.
 func (g groupFacts) position(lag Lag) Cause {
 	latest := ""
-	if !g.lastCommit.IsZero() {
+	plain, transactional := g.CommitCounts() // without any, the test has set the offsets
+	if !g.lastCommit.IsZero() && plain+transactional > 0 {
 		latest = fmt.Sprintf("; its latest commit was %s ago", g.Broker.Clock.Now().Sub(g.lastCommit).Round(time.Millisecond))
 	}
 	switch {
 	case g.live() == 0:
 	case lag.Total > 0 && lag.AllSent:
 		return Background.Of("", "its members have fetched all input, and have not committed "+textfmt.Count(int(lag.Total), "record")+latest)
-	case lag.Total == 0 && latest != "":
+	case lag.Total == 0 && !g.lastCommit.IsZero():
 		text := "it has committed all of its input"
 		idle := slices.DeleteFunc(slices.Clone(g.state.Members), func(m groups.MemberState) bool { return !groupstate.SamePartitions(m.Owned, nil) })
 		if len(idle) > 0 {

@@ -31,17 +31,22 @@ func Ends(all []Process) Cause {
 	var failed, finished []string
 	for _, p := range all {
 		if p.Failures > 0 {
-			who := fmt.Sprintf("process %q", p.Name)
-			if p.Shared {
-				who += " of the shared cluster"
-			}
-			failed = append(failed, fmt.Sprintf("%s has failed %s, %s: %s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure)))
+			failed = append(failed, p.DescribeFailures())
 		}
 		if p.IsFinished && !p.Shared {
 			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running", p.Name, textfmt.Times(p.Finishes)))
 		}
 	}
 	return Certain.Of("processes", append(failed, finished...)...)
+}
+
+// DescribeFailures returns the line of [Ends] for a process that has failed.
+func (p Process) DescribeFailures() string {
+	who := fmt.Sprintf("process %q", p.Name)
+	if p.Shared {
+		who += " of the shared cluster"
+	}
+	return fmt.Sprintf("%s has failed %s, %s: %s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure))
 }
 
 // absentProcesses lists the processes that have not connected, or are down. It omits those

@@ -75,10 +75,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if byContext && !faulted(cmd.ProcessState) && !own.timedOut() {
 		err = canceledError{err}
 	}
-	if output := in.Output(); output != "" {
-		return fmt.Errorf("%w; its output ends with:\n%s", err, output)
-	}
-	return err
+	return in.output.explain(err)
 }
 
 // UnknownStatus says why a worker may have failed although RunCommand has reported no failure, or

@@ -4,17 +4,18 @@ import (
 	"context"
 	"errors"
 	"os/exec"
-	"strings"
+	"time"
 )
 
 // Ends counts how an application's incarnations have ended by themselves. It omits crashes, and stops
 // without an error.
 type Ends struct {
-	Failures    int
-	LastFailure string // its text, without the stack of a panic
-	Finishes    int
-	IsFinished  bool // the latest incarnation has returned nil without being told to stop
-	IsFailed    bool // its error has ended the application, because of Config.ErrorsFail
+	Failures      int
+	LastFailure   string // its text, without the stack of a panic
+	LastFailureAt time.Time
+	Finishes      int
+	IsFinished    bool // the latest incarnation has returned nil without being told to stop
+	IsFailed      bool // its error has ended the application, because of Config.ErrorsFail
 }
 
 // Ends returns how the application's incarnations have ended so far.
@@ -27,12 +28,13 @@ func (s *Supervisor) Ends() Ends {
 // noteFailure records an error for Err and Ends.
 func (s *Supervisor) noteFailure(err error, isFinal bool) {
 	text := err.Error()
-	if errors.As(err, new(*panicError)) {
-		text, _, _ = strings.Cut(text, "\n")
+	if errors.As(err, new(*panicError)) || PanicLine(err) != "" {
+		text = Summary(err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.err, s.ends.LastFailure, s.ends.IsFailed = err, text, isFinal
+	s.ends.LastFailureAt = time.Now()
 	s.ends.Failures++
 }
 
@@ -61,17 +63,17 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 		return false
 	}
 	panicked := errors.As(err, new(*panicError))
-	firstLine, _, _ := strings.Cut(err.Error(), "\n")
+	summary := Summary(err)
 	countsAtEnd := strict || panicked || errors.Is(err, exec.ErrNotFound) || errors.Is(err, errNilCommand)
 	if ending && !countsAtEnd {
-		s.cfg.Note(NormalEnd, "exited at the end of the test: "+firstLine, nil)
+		s.cfg.Note(NormalEnd, "exited at the end of the test: "+summary, nil)
 		return false
 	}
 	s.noteFailure(err, strict && !stopping)
 	permanent := errors.As(err, new(startError))
 	cannotStart := permanent && !canceled
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {
-		s.cfg.Note(AbnormalEnd, "failed: "+firstLine, nil) // Fail prints the error
+		s.cfg.Note(AbnormalEnd, "failed: "+summary, nil) // Fail prints the error
 		if in.inShutdown && !panicked && !permanent {
 			err = ShutdownError{err}
 		}

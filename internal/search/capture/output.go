@@ -20,11 +20,15 @@ func (t *T) Output() io.Writer               { return source{T: t}.Output() }
 // Source returns a view of t whose lines are also kept under a name, for [T.Tail].
 func (t *T) Source(name string) testing.TB { return source{t, name} }
 
-// Tail returns the last lines of a source. If that has none, it returns those of the whole log.
+// Tail returns the last lines of a source, or else those without a source. For "", it returns the
+// last lines of all.
 func (t *T) Tail(name string) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return cmp.Or(t.sources[name], &t.log).lines()
+	if name == "" {
+		return t.log.lines()
+	}
+	return cmp.Or(t.sources[name], t.sources[""], new(runLog)).lines()
 }
 
 // Mark adds a fault to the log, or another event of the timeline.
@@ -76,12 +80,10 @@ func (s source) record(change func(*runLog)) (echo io.Writer, hasEnded bool) {
 		return nil, true
 	}
 	change(&s.log)
-	if s.name != "" {
-		if s.sources[s.name] == nil {
-			s.sources[s.name] = new(runLog)
-		}
-		change(s.sources[s.name])
+	if s.sources[s.name] == nil {
+		s.sources[s.name] = new(runLog)
 	}
+	change(s.sources[s.name])
 	return s.echo, false
 }
 

@@ -150,6 +150,15 @@ func (t *T) Add(m Message) {
 // Clip shortens a text to the limit of a failure.
 func Clip(text string) string { return strings.TrimSpace(textfmt.Truncate(text, maxMessageLen)) }
 
+// Annotate replaces the Symptom.Detail of the first failure, if there is one.
+func (t *T) Annotate(detail any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.failures) > 0 {
+		t.failures[0].Symptom.Detail = detail
+	}
+}
+
 // Retract removes the failure that the cluster reported for err. A fault that cannot be injected
 // is not the application's failure.
 func (t *T) Retract(err error) {

@@ -14,6 +14,8 @@ import (
 // Describe formats a finding. It sets neither the event nor the timeline.
 func (e *Evidence) Describe(f verdict.Finding) *Problem {
 	p := &Problem{Kind: f.Kind, LacksResults: f.Kind == verdict.Lost || f.Kind == verdict.Stuck}
+	p.Instance = e.instanceOf(f)
+	p.isExtraEffect = f.Rule == verdict.DuplicateEffect || f.Rule == verdict.UnwantedEffect || f.Rule == verdict.HandledAborted
 	if f.Kind == verdict.Wrong || f.Kind == verdict.Misuse {
 		p.Signature = strconv.Itoa(int(f.Rule))
 	}
@@ -31,11 +33,11 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 			p.Facts = append(p.Facts, f.Differences...)
 		}
 	case verdict.UnwantedEffect:
-		say("%s has an effect in the database, but should have none", e.name(f.Input))
+		say("%s has an effect in %s, but should have none", e.name(f.Input), e.store())
 		p.Facts = []string{"input: " + f.Input.Record.String()}
 	case verdict.HandledAborted:
 		say("%s was handled, although its transaction was aborted", e.name(f.Input))
-		p.Cause = "the consumer reads aborted records; it needs the isolation level read_committed"
+		p.Cause = e.causeOfAborted()
 	case verdict.DuplicateOutput:
 		say("%s has a duplicate output, %s", e.name(f.Input), e.whyOnce())
 		p.Facts = []string{written(f.Earlier), written(f.Record), e.deliveries(f.Input)}
@@ -61,6 +63,7 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 			instance(by), f.Commit.Offset, in, f.Commit.Partition, f.Bound)
 	case verdict.CommitMovedBack:
 		say("the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed", in, f.Commit.Partition, f.Bound, f.Commit.Offset)
+		p.Cause = e.uncommitted(f.Commit)
 	case verdict.SameMatchers:
 		say("the outputs of inputs %d and %d cannot be told apart; make each matcher of Service.Output unique, for example with an ID from its input",
 			f.Other.Number, f.Input.Number)
@@ -72,7 +75,46 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 	case verdict.InvalidMatcher:
 		say("Service.Output(%d) is invalid: %v", f.Input.Number, f.Err)
 	}
+	if f.Kind == verdict.Duplicate {
+		if text := e.uncommitted(f.Input.Place()); text != "" {
+			p.Facts = append(p.Facts, text)
+		}
+	}
 	return p
+}
+
+// instanceOf returns the instance that a finding concerns, or "".
+func (e *Evidence) instanceOf(f verdict.Finding) string {
+	switch {
+	case f.Record != nil:
+		return e.writer(f.Record.Partition, f.Record.Offset)
+	case f.Input == nil:
+	case f.Kind == verdict.Lost:
+		_, by := e.commitPast(f.Input.Place())
+		return by
+	case f.Kind == verdict.Stuck || f.Kind == verdict.Uncommitted:
+		return e.Owners[f.Input.Record.Partition]
+	}
+	return ""
+}
+
+func (e *Evidence) store() string {
+	if e.IsDatabase {
+		return "the database"
+	}
+	return "the store"
+}
+
+func (e *Evidence) causeOfAborted() string {
+	const cause = "the consumer reads aborted records"
+	const skip = "if no producer of the input uses transactions, add AbortedInput to Service.Skip"
+	switch {
+	case e.AsksForCommitted:
+		return cause + " although it asks for read_committed, so its client does not discard them; " + skip
+	case e.IsKafkaGo:
+		return cause + ", and kafka-go cannot discard them; " + skip
+	}
+	return cause + "; it needs the isolation level read_committed"
 }
 
 func (e *Evidence) whyOnce() string {
@@ -104,7 +146,7 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	p.Symptom.Missing = f.Rule != verdict.NoCommit
 	switch {
 	case f.Rule == verdict.NoEffect:
-		what = "has no effect in the database"
+		what = "has no effect in " + e.store()
 		p.Facts = append(p.Facts, fmt.Sprintf("Service.Stored got %d and wants %d", f.Effects, f.Input.Effects))
 	case f.Rule == verdict.NoOutput:
 		what, p.Symptom.Topic = "has no output", e.Contract.Out
@@ -136,9 +178,11 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	p.Facts = append(p.Facts, fmt.Sprintf("unfinished inputs: %d of %d (%s)", len(u.Numbers), u.Sent, textfmt.JoinFirst(numbers, maxNumbers)))
 	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f))
 	if u.WasRemoved {
-		p.Cause = "its effect was in the database, and was later removed"
+		p.Cause = "its effect was in " + e.store() + ", and was later removed"
 	} else if u.IsCommitted && !u.IsParked {
 		p.Cause = e.causeOfLoss(f.Input.Place())
+	} else if !u.IsCommitted {
+		p.Cause = e.uncommitted(f.Input.Place())
 	}
 }
 

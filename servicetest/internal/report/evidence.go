@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -20,10 +19,15 @@ type Evidence struct {
 	Owners   map[int32]string
 	WhyOnce  string // why an undisturbed input must have no duplicate, if the workload has a reason of its own
 
+	IsDatabase       bool // the calls of the service show that its store is one
+	IsKafkaGo        bool // the library of its consumer
+	AsksForCommitted bool // its fetches have the isolation level read_committed
+
 	Start   time.Time
 	Events  []model.Event // of the group and its processes
 	Numbers display.Numbers
 	Notes   []Note
+	Extras  map[int]Span // by the number of each input that has too many effects
 
 	Fetches     []Fetch
 	Writers     map[verdict.Place]string // by the start of each batch of the output
@@ -32,9 +36,13 @@ type Evidence struct {
 
 // A Note says what the test has done to the service.
 type Note struct {
-	At   time.Time
-	Text string
+	At      time.Time
+	Text    string
+	IsFinal bool // it is the stop at the end
 }
+
+// A Span has the indexes of the first and the last note after which something may have happened.
+type Span struct{ First, Last int }
 
 // A Fetch is a response with the offsets from First to Last of one partition of the input.
 type Fetch struct {
@@ -63,22 +71,6 @@ func (e *Evidence) name(in *verdict.Input) string {
 	return fmt.Sprintf("input %d (%s-%d, offset %d)", in.Number, e.Contract.In, in.Record.Partition, in.Record.Offset)
 }
 
-// commitPast returns the index of the event that first committed past a place, or -1, and its
-// instance.
-func (e *Evidence) commitPast(at verdict.Place) (index int, by string) {
-	pending := "" // the event of a transaction's commit names no client
-	for i, event := range e.Events {
-		switch {
-		case event.Offset <= at.Offset || !slices.Contains(event.Partitions[e.Contract.In], at.Partition):
-		case event.Kind == model.EventOffsetsPending:
-			pending = event.ClientID
-		case event.Kind == model.EventCommitted:
-			return i, cmp.Or(event.ClientID, pending)
-		}
-	}
-	return -1, ""
-}
-
 // lastFetch returns the latest fetch that fits, or nil.
 func (e *Evidence) lastFetch(fits func(Fetch) bool) *Fetch {
 	for _, f := range slices.Backward(e.Fetches) {
@@ -89,13 +81,16 @@ func (e *Evidence) lastFetch(fits func(Fetch) bool) *Fetch {
 	return nil
 }
 
-// wrote names the instance that wrote the output at a place.
-func (e *Evidence) wrote(partition int32, offset int64) string {
-	writer := ""
+// writer returns the instance that wrote the output at a place.
+func (e *Evidence) writer(partition int32, offset int64) (writer string) {
 	for start := offset; writer == "" && start >= 0; start-- {
 		writer = e.Writers[verdict.Place{Partition: partition, Offset: start}]
 	}
-	return fmt.Sprintf("%s wrote it to %s-%d, offset %d", instance(writer), e.Contract.Out, partition, offset)
+	return writer
+}
+
+func (e *Evidence) wrote(partition int32, offset int64) string {
+	return fmt.Sprintf("%s wrote it to %s-%d, offset %d", instance(e.writer(partition, offset)), e.Contract.Out, partition, offset)
 }
 
 // Explain adds the event, the repeated joins and the timeline to a problem. about is the input that
@@ -107,6 +102,9 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 	}
 	if commit >= 0 { // the workload may have gone on before it noticed the loss
 		notes = slices.DeleteFunc(slices.Clone(notes), func(n Note) bool { return n.At.After(e.Events[commit].At) })
+	}
+	if about != nil && p.isExtraEffect {
+		notes = e.notesBeforeExtra(p, about)
 	}
 	event := Note{At: e.Start, Text: "the cluster had started"}
 	if len(notes) > 0 {
@@ -139,6 +137,26 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		focus = commit
 	}
 	p.Timeline = timeline.Excerpt(events, e.Numbers, e.Start, []int{focus, at}, TimelineRows)
+}
+
+// notesBeforeExtra returns the notes up to the one after which an input got an extra effect. If the
+// store was not read at each of them, it chooses the likeliest and adds that doubt to the problem.
+func (e *Evidence) notesBeforeExtra(p *Problem, in *verdict.Input) []Note {
+	span, ok := e.Extras[in.Number]
+	if !ok {
+		return e.Notes
+	}
+	if span.First >= span.Last {
+		return e.Notes[:span.Last+1]
+	}
+	p.Facts = append(p.Facts, "the event is not certain; the effect has appeared at some time since "+e.timeOf(e.Notes[span.First].At))
+	fetch := e.lastFetch(func(f Fetch) bool { return f.has(in.Place()) })
+	isRedelivered := fetch != nil && e.lastFetch(func(f Fetch) bool { return f.has(in.Place()) && f != *fetch }) != nil
+	i := span.Last
+	for i > span.First && (e.Notes[i].IsFinal || (isRedelivered && e.Notes[i].At.After(fetch.At))) {
+		i--
+	}
+	return e.Notes[:i+1]
 }
 
 // expiry describes the first member that has expired since a time, if any.

@@ -22,24 +22,29 @@ type Problem struct {
 	Symptom      symptom.Symptom
 
 	Headline string
-	Cause    string // may be empty
-	Event    string // the latest disturbance before it
-	Input    string // the name of the input that has failed; may be empty
+	Cause    string   // may be empty
+	Event    string   // the latest disturbance before it
+	Input    string   // the name of the input that has failed; may be empty
+	Instance string   // the one that it concerns; may be empty
+	Message  []string // the further lines of a failure that the cluster or the user has reported
 	Facts    []string
+	State    []string // of the instances
 	Timeline []string
 	Log      []string
+	Later    []string // see capture.Result
 	Replay   []string // with their labels
 	Whole    string   // the whole message and timeline
+
+	isExtraEffect bool
 }
 
 // Error returns only the kind. A search groups failures by their text, and must group them as a
 // Report does.
 func (p *Problem) Error() string { return p.Kind.String() }
 
-// SetMessage takes the headline and the first facts from a failure that the cluster or the user has
+// SetMessage sets the headline and the message from a failure that the cluster or the user has
 // reported.
 func (p *Problem) SetMessage(text string) {
-	const atStart, atEnd = 5, 4 // a stack has its cause at the start, and a child's output at the end
 	lines := strings.Split(text, "\n")
 	p.Headline, lines = lines[0], lines[1:]
 	for i, line := range lines {
@@ -50,42 +55,50 @@ func (p *Problem) SetMessage(text string) {
 	if i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "panic(") }); i >= 0 {
 		lines = lines[min(i+2, len(lines)):]
 	}
-	if omitted := len(lines) - atStart - atEnd; omitted > 1 {
-		lines = slices.Replace(lines, atStart, len(lines)-atEnd, "… "+textfmt.Count(omitted, "line"))
+	p.Message, p.Whole = lines, text+"\n"+p.Whole
+}
+
+// ShortenMessage omits the middle of the message. If a line equals from, it also omits the lines up to
+// that one.
+func (p *Problem) ShortenMessage(from string) {
+	const atStart, atEnd = 5, 4 // a stack has its cause at the start, and a child's output at the end
+	p.Message = p.Message[slices.Index(p.Message, from)+1:]
+	if omitted := len(p.Message) - atStart - atEnd; omitted > 1 {
+		p.Message = slices.Replace(p.Message, atStart, len(p.Message)-atEnd, "… "+textfmt.Count(omitted, "line"))
 	}
-	p.Facts = append(lines, p.Facts...)
-	p.Whole = text + "\n" + p.Whole
 }
 
 // LeadWithExit makes the exit of an instance the headline, because it has ended the wait.
 func (p *Problem) LeadWithExit(instance string) {
 	p.Facts = slices.Insert(p.Facts, 0, p.Headline)
-	p.Kind, p.Cause = verdict.Exited, ""
+	p.Kind, p.Cause, p.Instance = verdict.Exited, "", instance
 	p.Headline = fmt.Sprintf("instance %q has finished by itself, without an error, so it is not restarted", instance)
 }
 
 // The lines of a problem.
 const (
-	maxFacts      = 11
-	maxBriefFacts = 4
+	maxFacts = 11
 	// LogLines is the number of lines of Problem.Log that are shown.
 	LogLines = 4
 	// TimelineRows is the number of rows in Problem.Timeline.
 	TimelineRows = 8
 )
 
-// text returns the problem with its most important facts. If isFull is set, it adds the other facts,
-// the timeline and the log.
-func (p *Problem) text(isFull bool) string {
-	lines := slices.Concat(labeled("cause", p.Cause), labeled("event", p.Event))
-	if !isFull {
-		return heading(p.Headline, lines, first(p.Facts, maxBriefFacts), p.Replay)
+func (p *Problem) text(withTimeline bool) string {
+	var timeline, whole []string
+	if withTimeline && len(p.Timeline) > 0 {
+		timeline, whole = section("timeline", p.Timeline), []string{"go test -artifacts saves the whole timeline"}
 	}
-	var whole []string
-	if len(p.Timeline) > 0 {
-		whole = []string{"go test -artifacts saves the whole timeline"}
+	return heading(p.Headline, labeled("cause", p.Cause), labeled("event", p.Event), p.Message, first(p.Facts, maxFacts), p.State,
+		timeline, section("log", first(p.Log, LogLines)), p.Replay, whole)
+}
+
+// laterText does not shorten the lines, because they are the user's.
+func (p *Problem) laterText() string {
+	if len(p.Later) == 0 {
+		return ""
 	}
-	return heading(p.Headline, lines, first(p.Facts, maxFacts), section("timeline", p.Timeline), section("log", first(p.Log, LogLines)), p.Replay, whole)
+	return strings.TrimPrefix(textfmt.Lines(section("afterwards", p.Later)), "\n") + "\n"
 }
 
 func heading(headline string, parts ...[]string) string {

@@ -18,13 +18,16 @@ type entry struct {
 }
 
 // Add adds a problem that a subtest has met, and returns the text to print for it. Only the first
-// problem and each new loss get a timeline. A known problem gets one line, and what only a search
-// can add.
-func (r *Report) Add(subtest string, p *Problem) string {
+// problem and each new loss get a timeline. A known problem gets one line, any error that differs,
+// and what only a search can add.
+func (r *Report) Add(subtest string, p *Problem) string { return r.add(subtest, p) + p.laterText() }
+
+func (r *Report) add(subtest string, p *Problem) string {
 	i := slices.IndexFunc(r.entries, func(e *entry) bool { return e.Kind == p.Kind && e.Signature == p.Signature })
 	if i < 0 {
+		isFirst := !slices.ContainsFunc(r.entries, func(e *entry) bool { return len(e.Timeline) > 0 })
 		r.entries = append(r.entries, &entry{p, []string{subtest}})
-		return p.text(len(r.entries) == 1 || p.Kind == verdict.Lost)
+		return p.text(isFirst || p.Kind == verdict.Lost)
 	}
 	known := r.entries[i]
 	if !slices.Contains(known.subtests, subtest) {
@@ -37,10 +40,15 @@ func (r *Report) Add(subtest string, p *Problem) string {
 	if p.Event != "" {
 		headline += ", after this event: " + p.Event
 	}
-	if len(p.Replay) == 0 {
+	var message []string
+	if p.Symptom.Opaque && !slices.Equal(p.Message, known.Message) {
+		message = p.Message
+	}
+	hasNewText := p.Kind == verdict.Other && (p.Headline != known.Headline || message != nil)
+	if len(p.Replay) == 0 && !hasNewText {
 		return heading(headline)
 	}
-	return heading(headline, []string{p.Headline}, labeled("cause", p.Cause), p.Replay)
+	return heading(headline, []string{p.Headline}, message, labeled("cause", p.Cause), p.Replay)
 }
 
 // Summary returns a line for each problem, the worst first. It returns "" if there is nothing to

@@ -56,8 +56,8 @@ func deployment() *Evidence {
 	e := &Evidence{
 		Contract: verdict.Contract{In: "in", Out: "out", DeadLetters: []string{"dead"}},
 		InputAt:  func(p verdict.Place) *verdict.Input { return input(p.Offset) },
-		Owners:   map[int32]string{0: "b"}, Start: at(0), Numbers: display.NoNumbers,
-		Notes:   []Note{{at(1), "2 instances had started"}, {at(1100), `instance "a" was told to stop`}, {at(5000), `instance "b" was told to stop`}},
+		Owners:   map[int32]string{0: "b"}, IsDatabase: true, Start: at(0), Numbers: display.NoNumbers,
+		Notes:   []Note{{at(1), "2 instances had started", false}, {at(1100), `instance "a" was told to stop`, false}, {at(5000), `instance "b" was told to stop`, false}},
 		Fetches: []Fetch{{at(1090), "a", 0, 101, 102}, {at(1500), "b", 0, 103, 110}, {at(1600), "a", 0, 110, 110}},
 		Writers: map[verdict.Place]string{{}: "a", {Offset: 7}: "b", {Partition: 1}: "b"},
 	}
@@ -174,8 +174,9 @@ func TestEachRule(t *testing.T) {
 func TestLongMessageKeepsItsStartAndEnd(t *testing.T) {
 	var p Problem
 	p.SetMessage("exit status 1\nfirst\n" + strings.Repeat("noise\n", 500) + "last")
+	p.ShortenMessage("")
 	require.Equal(t, "exit status 1", p.Headline)
-	require.Equal(t, []string{"first", "noise", "noise", "noise", "noise", "… 493 lines", "noise", "noise", "noise", "last"}, p.Facts)
+	require.Equal(t, []string{"first", "noise", "noise", "noise", "noise", "… 493 lines", "noise", "noise", "noise", "last"}, p.Message)
 }
 
 func TestErrorOfAnInstanceFollowsAnExpiry(t *testing.T) {
@@ -191,8 +192,46 @@ func TestPanicKeepsTheFrameThatCausedIt(t *testing.T) {
 	var p Problem
 	defer func() {
 		p.SetMessage(fmt.Sprintf("panic: %v\n%s", recover(), debug.Stack()))
-		require.Contains(t, p.Facts[0], "report.TestPanicKeepsTheFrameThatCausedIt(")
+		require.Contains(t, p.Message[0], "report.TestPanicKeepsTheFrameThatCausedIt(")
 		require.Contains(t, p.Whole, "debug.Stack")
 	}()
 	panic("boom")
+}
+
+func TestEventOfAnExtraEffect(t *testing.T) {
+	e := deployment()
+	e.Notes = append(e.Notes, Note{at(9000), "the end", true})
+	eventOf := func(offset int64, span Span) string {
+		e.Extras = map[int]Span{input(offset).Number: span}
+		return e.problem(verdict.Finding{Kind: verdict.Duplicate, Rule: verdict.DuplicateEffect, Input: input(offset)}).Event
+	}
+	require.Equal(t, "2 instances had started", eventOf(105, Span{0, 0}))
+	require.Equal(t, "the end", eventOf(105, Span{3, 3}))
+	require.Equal(t, `instance "b" was told to stop`, eventOf(105, Span{0, 3}))
+	require.Equal(t, `instance "a" was told to stop`, eventOf(110, Span{0, 3}), "it was fetched again after that")
+}
+
+func TestCommitThatMovesBack(t *testing.T) {
+	e := deployment()
+	require.Empty(t, e.CommitOutOfOrder())
+	e.commit(6000, "a", 0, 100)
+	const want = `instance "a" committed offset 103 of in-0 at +1.120s, and instance "a" moved it back to 100 at +6.000s`
+	require.Equal(t, want, e.CommitOutOfOrder())
+	require.Equal(t, want, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(102)}).Cause)
+	require.Empty(t, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(103)}).Cause)
+}
+
+func TestLaterProblemHasItsStateAndLog(t *testing.T) {
+	var r Report
+	r.Add("Faults", deployment().problem(lost()))
+	p := &Problem{Kind: verdict.Stuck, Facts: make([]string, 50), State: []string{"state of a"}, Log: []string{"cannot decode"}, Later: []string{"dump"}}
+	require.Regexp(t, `state of a\s+log:\s+cannot decode\s+afterwards:\s+dump\n$`, r.Add("OddInput", p))
+	require.Regexp(t, `^probably the same .*\s+afterwards:\s+dump\n$`, r.Add("Zombie", p))
+}
+
+func TestAdviceForAbortedInputCanBeFollowed(t *testing.T) {
+	for _, e := range []Evidence{{IsKafkaGo: true}, {AsksForCommitted: true}} {
+		require.NotContains(t, e.causeOfAborted(), "needs the isolation level")
+		require.Contains(t, e.causeOfAborted(), "Service.Skip")
+	}
 }

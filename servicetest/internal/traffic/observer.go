@@ -18,17 +18,15 @@ import (
 // goroutine of its test, and stop that test if they cannot read.
 type Observer struct {
 	*Requests
-	t        testing.TB
-	k        *fakekafka.Cluster
-	group    string
-	contract verdict.Contract
-	source   Source
-	cursors  map[string]match.Cursor // by topic
+	t       testing.TB
+	store   *store
+	notes   []report.Note
+	cursors map[string]match.Cursor // by topic
 }
 
 // NewObserver returns the observer of a cluster on which no instance has started.
 func NewObserver(t testing.TB, k *fakekafka.Cluster, group string, c verdict.Contract, source Source) *Observer {
-	o := &Observer{Requests: watch(k, c), t: t, k: k, group: group, contract: c, source: source, cursors: map[string]match.Cursor{}}
+	o := &Observer{Requests: watch(k, group, c), t: t, store: newStore(source), cursors: map[string]match.Cursor{}}
 	for _, topic := range append([]string{c.In, c.Out}, c.DeadLetters...) {
 		o.cursors[topic] = match.Cursor{}
 		if len(o.readNew(topic)) > 0 {
@@ -61,10 +59,10 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 	}
 	isBlocked := map[int32]bool{}
 	for i, in := range inputs {
-		if o.source.Stored == nil || isBlocked[in.Record.Partition] {
+		if o.store.stored == nil || isBlocked[in.Record.Partition] {
 			continue
 		}
-		effects, _ := o.source.Stored(in.Number)
+		effects := o.store.read(in, len(o.notes)-1)
 		seen.Stored = append(seen.Stored, verdict.Stored{Number: in.Number, Effects: effects})
 		isBlocked[in.Record.Partition] = blocks != nil && blocks[i] && effects < in.Effects
 	}
@@ -76,6 +74,23 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 	return seen
 }
 
+// Note begins an event.
+func (o *Observer) Note(n report.Note) { o.notes = append(o.notes, n) }
+
+// Sent notes an input, which no earlier event can have affected.
+func (o *Observer) Sent(number int) { o.store.earliest[number] = max(len(o.notes)-1, 0) }
+
+// LatestNote returns the text of the current event.
+func (o *Observer) LatestNote() string {
+	if len(o.notes) == 0 {
+		return ""
+	}
+	return o.notes[len(o.notes)-1].Text
+}
+
+// EndEvent looks for extra effects of some inputs, so that a report can name their event.
+func (o *Observer) EndEvent(inputs []*verdict.Input) { o.store.sample(inputs, len(o.notes)-1) }
+
 // Evidence returns what the cluster knows about the run so far.
 func (o *Observer) Evidence() report.Evidence {
 	c := core.Of(o.k)
@@ -84,6 +99,9 @@ func (o *Observer) Evidence() report.Evidence {
 	e.Events = slices.DeleteFunc(e.Events, func(event model.Event) bool { // the test's own first offsets
 		return event.Kind == model.EventCommitted && event.Offset == 0 && event.ClientID == ""
 	})
+	settings := o.Settings()
+	e.IsKafkaGo, e.AsksForCommitted = settings.IsKafkaGo, settings.AsksForCommitted
+	e.Notes, e.Extras = o.notes, o.store.extras
 	e.Fetches, e.Writers = o.Requests.snapshot()
 	for _, topic := range o.k.Topics() {
 		hasRecords := slices.ContainsFunc(topic.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 })

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -19,6 +20,7 @@ const maxFetches = 100_000
 // Requests records how the instances fetch the input and write their results.
 type Requests struct {
 	k        *fakekafka.Cluster
+	group    string
 	contract verdict.Contract
 
 	mu        sync.Mutex
@@ -35,16 +37,18 @@ type reader struct {
 
 // Settings has what the requests show of the clients' configuration.
 type Settings struct {
-	MinBytes int // of the latest fetch
-	MaxWait  time.Duration
+	MinBytes         int // of the latest fetch
+	MaxWait          time.Duration
+	AsksForCommitted bool
+	IsKafkaGo        bool
 
 	HasWritten bool   // to the output or to a dead-letter topic
 	WeakTopic  string // one of those to which it has written without acks=all, or ""
 	WeakAcks   int16
 }
 
-func watch(k *fakekafka.Cluster, c verdict.Contract) *Requests {
-	r := &Requests{k: k, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{}}
+func watch(k *fakekafka.Cluster, group string, c verdict.Contract) *Requests {
+	r := &Requests{k: k, group: group, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{}}
 	k.On(fakekafka.Fetch).Optional().Observe(r.fetched)
 	k.On(fakekafka.Produce).Optional().Observe(r.produced)
 	return r
@@ -52,8 +56,10 @@ func watch(k *fakekafka.Cluster, c verdict.Contract) *Requests {
 
 // Settings returns the settings that the requests so far have shown.
 func (r *Requests) Settings() Settings {
+	library := core.Of(r.k).Embedded().Journal.Clients.Library(r.group, "a")
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.settings.IsKafkaGo = library != nil && library.Name == "kafka-go"
 	return r.settings
 }
 
@@ -72,6 +78,7 @@ func (r *Requests) fetched(c *fakekafka.Call) {
 			continue
 		}
 		r.settings.MinBytes, r.settings.MaxWait = int(req.MinBytes), time.Duration(req.MaxWaitMillis)*time.Millisecond
+		r.settings.AsksForCommitted = req.IsolationLevel == 1
 		for _, p := range t.Partitions {
 			r.positions[reader{c.Client, p.Partition}] = p.FetchOffset
 		}

@@ -34,9 +34,9 @@ type Sender struct {
 	source  Source
 	sending func(verdict.Input)
 
-	next       int          // the number of the next input
-	isSent     map[int]bool // by number
-	variants   []string     // the names of those that were sent
+	next       int      // the number of the next input
+	latest     int32    // the partition of the latest input
+	variants   []string // the names of those that were sent
 	partitions int
 	keys       map[string]int32 // the partition of each key
 	ends       map[int32]int64  // the offset after the latest input of each partition
@@ -44,15 +44,10 @@ type Sender struct {
 
 // NewSender returns a sender that passes each input to sending, just before it produces it.
 func NewSender(t testing.TB, k *fakekafka.Cluster, topic string, source Source, sending func(verdict.Input)) *Sender {
-	s := &Sender{
-		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source,
-		isSent: map[int]bool{}, partitions: k.Topic(topic).Partitions(), keys: map[string]int32{}, ends: map[int32]int64{},
+	return &Sender{
+		t: t, cluster: core.Of(k), name: topic, topic: k.Topic(topic), source: source, sending: sending,
+		partitions: k.Topic(topic).Partitions(), keys: map[string]int32{}, ends: map[int32]int64{},
 	}
-	s.sending = func(in verdict.Input) {
-		s.isSent[in.Number] = true
-		sending(in)
-	}
-	return s
 }
 
 // record returns an input with its partition. Keys take the partitions in turn, because a hash of a
@@ -97,17 +92,8 @@ func (s *Sender) Send(n int) {
 	s.produce(inputs...)
 }
 
-// SendUnsent sends those of some inputs that were not sent yet, even if they were omitted. Later
-// calls of other methods omit them.
-func (s *Sender) SendUnsent(numbers ...int) {
-	var inputs []verdict.Input
-	for _, i := range numbers {
-		if !s.isSent[i] {
-			inputs = append(inputs, s.prepare(i))
-		}
-	}
-	s.produce(inputs...)
-}
+// Next returns the number of the next input. All earlier ones were sent or omitted.
+func (s *Sender) Next() int { return s.next }
 
 // SendOptional sends an input that the service may skip, and returns its number.
 func (s *Sender) SendOptional() int {
@@ -119,7 +105,24 @@ func (s *Sender) SendOptional() int {
 
 // SendToAllValid sends inputs with a result until each partition that gets input soon has one. It omits
 // only the inputs without a result, because one of those may repeat an earlier input.
-func (s *Sender) SendToAllValid() {
+func (s *Sender) SendToAllValid() { s.produce(s.validRound()...) }
+
+// SendBehind is like SendToAllValid, but first writes to the partition of the latest input. A client
+// that fetches only once in advance then gets the input behind that one.
+func (s *Sender) SendBehind() {
+	var behind, others []verdict.Input
+	for _, in := range s.validRound() {
+		if in.Record.Partition == s.latest {
+			behind = append(behind, in)
+		} else {
+			others = append(others, in)
+		}
+	}
+	s.produce(behind...)
+	s.produce(others...)
+}
+
+func (s *Sender) validRound() []verdict.Input {
 	_, partitions := s.Round()
 	end := s.next + perPartition*s.partitions
 	var inputs []verdict.Input
@@ -129,14 +132,14 @@ func (s *Sender) SendToAllValid() {
 		isReached[in.Record.Partition] = true
 		inputs = append(inputs, in)
 	}
-	s.produce(inputs...)
+	return inputs
 }
 
 // SkipTo omits the inputs before the next one with a result, or without one. It omits nothing and
 // returns false if there is none within SampleSize.
 func (s *Sender) SkipTo(hasResult bool) bool {
 	for i := s.next; i < s.next+SampleSize; i++ {
-		if in, _ := s.describe(i); in.HasResult() == hasResult && !s.isSent[i] {
+		if in, _ := s.describe(i); in.HasResult() == hasResult {
 			s.next = i
 			return true
 		}
@@ -176,9 +179,6 @@ func (s *Sender) prepare(i int) verdict.Input {
 }
 
 func (s *Sender) take() verdict.Input {
-	for s.isSent[s.next] {
-		s.next++
-	}
 	s.next++
 	return s.prepare(s.next - 1)
 }
@@ -189,6 +189,7 @@ func (s *Sender) produce(inputs ...verdict.Input) {
 		p := in.Record.Partition
 		in.Record.Offset = max(s.ends[p], s.topic.EndOffset(p)) // in an outage, EndOffset does not move
 		s.ends[p] = in.Record.Offset + 1
+		s.latest = p
 		s.sending(in)
 		records = append(records, in.Record)
 	}

@@ -10,6 +10,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
@@ -28,7 +29,7 @@ func TestInputReachesAllPartitions(t *testing.T) {
 	}
 }
 
-func TestOmittedInputIsSentLater(t *testing.T) {
+func TestOmittedInputIsNeverSentLater(t *testing.T) {
 	var sent []string
 	s := NewSender(t, fk.Start(t, fk.Topic("in", 1)), "in", Source{
 		Input:  func(i int) fk.Record { return fk.V(fmt.Sprint(i)) },
@@ -36,9 +37,9 @@ func TestOmittedInputIsSentLater(t *testing.T) {
 	}, func(in verdict.Input) { sent = append(sent, fmt.Sprint(in.Number, "@", in.Record.Offset)) })
 	require.True(t, s.SkipTo(true))
 	s.Send(1)
-	s.SendUnsent(0, 1, 2, 3)
+	s.SendBehind()
 	s.Send(1)
-	require.Equal(t, []string{"2@0", "0@1", "1@2", "3@3", "4@4"}, sent)
+	require.Equal(t, []string{"2@0", "3@1", "4@2"}, sent)
 }
 
 func TestObserverReadsOnlyCommittedOutput(t *testing.T) {
@@ -187,4 +188,27 @@ func TestSendToAllValidOmitsNoValidInput(t *testing.T) {
 	}, func(in verdict.Input) { numbers = append(numbers, in.Number) })
 	s.SendToAllValid()
 	require.Equal(t, []int{1, 2, 3}, numbers)
+}
+
+func TestSamplesFindTheEventOfAnExtraEffect(t *testing.T) {
+	calls, effects := 0, 1
+	s := newStore(Source{Stored: func(int) (int, int) {
+		calls++
+		return effects, 1
+	}})
+	var inputs []*verdict.Input
+	for i := range 30 {
+		inputs = append(inputs, &verdict.Input{Number: i, Effects: 1})
+		s.read(inputs[i], 0)
+	}
+	s.sample(inputs[29:], 0)
+	effects = 2
+	for event := 1; event < 100; event++ {
+		s.sample(inputs, event)
+	}
+	require.LessOrEqual(t, calls, 2*len(inputs))
+	s.read(inputs[0], 100)
+	s.read(inputs[29], 100)
+	require.Equal(t, report.Span{First: 1, Last: 1}, s.extras[29])
+	require.Equal(t, report.Span{First: 0, Last: 100}, s.extras[0])
 }

@@ -159,12 +159,13 @@ func (c *Checker) Invalid() map[int]bool { return c.invalid }
 // Summary counts the inputs of a run.
 type Summary struct {
 	Inputs, Duplicated, Parked int
+	UnmatchedLetters           int
 	ComparedOrder              bool // the outputs of two inputs were compared
 }
 
 // Summary describes the run so far.
 func (c *Checker) Summary() Summary {
-	s := Summary{Inputs: len(c.inputs), ComparedOrder: c.comparedOrder}
+	s := Summary{Inputs: len(c.inputs), UnmatchedLetters: c.unmatchedLetters, ComparedOrder: c.comparedOrder}
 	for _, in := range c.inputs {
 		if in.stored > in.Effects || in.letters > 1 || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.copies > 1 }) {
 			s.Duplicated++

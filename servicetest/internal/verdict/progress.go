@@ -82,6 +82,16 @@ func (c *Checker) Unstored() (inputs []*Input, blocks []bool) {
 	return inputs, blocks
 }
 
+// Limited returns the inputs for which an extra effect is a finding.
+func (c *Checker) Limited() (inputs []*Input) {
+	for _, in := range c.inputs {
+		if c.forbidsRepeat(in) || in.Effects == 0 {
+			inputs = append(inputs, &in.Input)
+		}
+	}
+	return inputs
+}
+
 // Inputs returns all inputs.
 func (c *Checker) Inputs() (inputs []*Input) {
 	for _, in := range c.inputs {

@@ -1,0 +1,52 @@
+package traffic
+
+import (
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// A store calls Service.Stored, and records between which events each extra effect has appeared.
+type store struct {
+	stored         func(i int) (got, want int) // may be nil
+	reads, samples int
+	earliest       map[int]int // by input, the first event that can still cause an extra effect
+	extras         map[int]report.Span
+}
+
+func newStore(source Source) *store {
+	return &store{stored: source.Stored, earliest: map[int]int{}, extras: map[int]report.Span{}}
+}
+
+// read returns the number of an input's effects during an event, for the checker.
+func (s *store) read(in *verdict.Input, event int) int {
+	s.reads++
+	return s.query(in, event, event)
+}
+
+// sample reads the latest inputs at the end of an event. The checker does not get the
+// results, so a store may still merge its duplicates before the end.
+func (s *store) sample(inputs []*verdict.Input, event int) {
+	const maxAtOnce = 250
+	if s.stored == nil || event < 0 {
+		return
+	}
+	// The checker and the sender need at least three calls for an input. This adds at most a third.
+	n := min(len(inputs), maxAtOnce, (s.reads+2*len(s.earliest))/3-s.samples)
+	for _, in := range inputs[len(inputs)-n:] {
+		s.samples++
+		s.query(in, event, event+1)
+	}
+}
+
+// query calls Stored during an event. A later change cannot belong to an event before next.
+func (s *store) query(in *verdict.Input, event, next int) int {
+	effects, _ := s.stored(in.Number)
+	isExtra := effects > in.Effects || (in.Aborted && effects > 0)
+	if _, isKnown := s.extras[in.Number]; isExtra && !isKnown {
+		s.extras[in.Number] = report.Span{First: s.earliest[in.Number], Last: event}
+	} else if !isExtra {
+		delete(s.extras, in.Number)
+		s.earliest[in.Number] = max(next, 0)
+	}
+	return effects
+}
