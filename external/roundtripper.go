@@ -21,6 +21,9 @@ import (
 // When the incarnation crashes or exits, its requests are canceled and later ones fail. If p is nil
 // or name is empty, every request fails.
 //
+// If a request's context ends while a search holds the request, the error matches both
+// [context.Cause] and the context's Err.
+//
 // An ID made only of letters, such as "alice", looks like a word and gets its own name.
 func RoundTripper(p *fakekafka.Process, name string, next http.RoundTripper) http.RoundTripper {
 	if next == nil {
@@ -61,6 +64,9 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 		resp, err = t.next.RoundTrip(out)
 		return err
 	})
+	if !sent {
+		err = withCause(ctx, err)
+	}
 	if errors.Is(err, core.ErrUnavailable) {
 		resp, err = unavailable(req), nil
 	}
