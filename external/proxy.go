@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -13,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
+	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
 const (
@@ -27,6 +30,8 @@ const (
 
 // Proxy starts a TCP proxy to addr, a HOST:PORT, and returns its own loopback address. When the
 // incarnation crashes or exits, the proxy cuts all connections on both sides and forwards nothing more.
+// At an exit, it first delivers what the process has written, except for a request that a search
+// holds. It waits up to a second for the server to accept those bytes.
 //
 // A step lasts from a request until the first bytes of the server's response. A step that fails
 // resets the connection, so it loses either the request or the response. Requests that the client
@@ -46,13 +51,16 @@ func Proxy(p *fakekafka.Process, name, addr string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("external: Proxy %q: %w", name, err)
 	}
-	x := &proxy{p: p, name: name, target: addr}
+	x := &proxy{p: p, name: name, target: addr, listener: listener}
+	x.running, x.noteExit = context.WithCancel(context.Background())
+	x.unflushed.Add(1)
+	core.BeforeExit(p, x.flush)
 	ended := make(chan time.Time, 1)
 	context.AfterFunc(p.Context(), func() {
 		x.sockets.closeAll()
 		ended <- time.Now()
 	})
-	go x.accept(listener)
+	go x.accept()
 	p.Cleanup(func() {
 		if time.Since(<-ended) < lateCleanup {
 			_ = listener.Close()
@@ -89,20 +97,42 @@ func listen(p *fakekafka.Process, name, addr string) (*net.TCPListener, error) {
 type proxy struct {
 	p            *fakekafka.Process
 	name, target string
+	listener     *net.TCPListener
 	sockets      closers
+
+	running   context.Context // ends when the flush begins
+	noteExit  context.CancelFunc
+	unflushed sync.WaitGroup // the listener and the connections that may have requests to forward
 }
 
-func (x *proxy) accept(listener *net.TCPListener) {
-	for {
-		switch client, err := listener.AcceptTCP(); {
-		case errors.Is(err, net.ErrClosed):
-			return
-		case err != nil:
-			time.Sleep(acceptBackoff)
-		default:
-			go x.serve(client)
-		}
+// accept serves the connections that the process opens before its exit, and resets later ones.
+func (x *proxy) accept() {
+	start := func(client *net.TCPConn) {
+		x.unflushed.Add(1)
+		go x.serve(client)
 	}
+	for x.acceptOne(start) {
+	}
+	_ = x.listener.SetDeadline(time.Time{})
+	for sockets.HasBacklog(x.listener) && x.acceptOne(start) {
+	}
+	x.unflushed.Done()
+	<-x.p.Context().Done()
+	for x.acceptOne(reset) {
+	}
+}
+
+// acceptOne reports false if the listener is closed, or a flush has interrupted it.
+func (x *proxy) acceptOne(handle func(*net.TCPConn)) bool {
+	switch client, err := x.listener.AcceptTCP(); {
+	case errors.Is(err, net.ErrClosed) || errors.Is(err, os.ErrDeadlineExceeded):
+		return false
+	case err != nil:
+		time.Sleep(acceptBackoff)
+	default:
+		handle(client)
+	}
+	return true
 }
 
 func (x *proxy) serve(client *net.TCPConn) {
@@ -113,9 +143,11 @@ func (x *proxy) serve(client *net.TCPConn) {
 	connected()
 	if err != nil {
 		reset(client)
+		x.unflushed.Done()
 		return
 	}
 	r := newRelay(x.p, x.name, client, conn.(*net.TCPConn))
-	defer x.sockets.add(r.cut)()
-	r.run()
+	defer x.sockets.add(r.end)()
+	defer context.AfterFunc(x.running, r.beginFlush)()
+	r.run(x.unflushed.Done)
 }

@@ -33,6 +33,9 @@ type relay struct {
 	cancel         context.CancelFunc
 	pacer          *pacer
 	latest         atomic.Pointer[exchange]
+	exited         chan struct{} // closed when the flush begins
+	forwarded      chan struct{} // closed when no more requests will go to the server
+	isBulk         atomic.Bool   // the client has sent bulkSize at once since the latest response
 
 	// Only the goroutine that forwards requests uses these.
 	stream   stepname.Stream
@@ -48,25 +51,30 @@ type exchange struct {
 
 func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *relay {
 	r := &relay{p: p, name: name, client: client, server: server, pacer: newPacer(p, name, server.RemoteAddr())}
+	r.exited, r.forwarded = make(chan struct{}), make(chan struct{})
 	r.call.Lane = goroutineID() // each connection has its own
 	r.ctx, r.cancel = context.WithCancel(p.Context())
 	return r
 }
 
-func (r *relay) run() {
+// run returns when the connection has ended. It calls forwarded when no more requests will follow.
+func (r *relay) run(forwarded func()) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		r.forward(r.client, r.server, func(data []byte) {
-			r.pacer.noteClient()
-			r.admitRequest(data)
-			r.pacer.request(data)
-		})
+		defer forwarded()
+		defer close(r.forwarded)
+		switch err := r.forwardRequests(); {
+		case err == io.EOF:
+			_ = r.server.CloseWrite()
+		case err != errFlushed:
+			r.cut()
+		}
 	})
-	r.forward(r.server, r.client, func(data []byte) {
-		r.pacer.suspend() // a search may hold the response
-		r.admitResponse()
-		r.pacer.response(data)
-	})
+	if r.forwardResponses() == io.EOF {
+		_ = r.client.CloseWrite()
+	} else {
+		r.end()
+	}
 	r.pacer.close()
 	wg.Wait()
 	r.cancel()
@@ -74,40 +82,69 @@ func (r *relay) run() {
 	_ = r.server.Close()
 }
 
-// forward copies one direction. It passes each read to admit first, also the empty one at the end.
-func (r *relay) forward(from, to *net.TCPConn, admit func([]byte)) {
+// forwardRequests copies from the client to the server, and returns why it has stopped.
+func (r *relay) forwardRequests() error {
 	buf := make([]byte, relayBuffer)
 	for {
-		n, err := from.Read(buf)
-		admit(buf[:n])
+		n, err := r.readRequest(buf)
+		r.pacer.noteClient()
+		isAdmitted := n == 0 || r.admitRequest(buf[:n])
 		switch {
-		case r.ctx.Err() != nil || r.p.Context().Err() != nil:
-			err = net.ErrClosed
-		case n > 0:
-			faketime.NoteTransfer(n)
-			_, err = to.Write(buf[:n])
-		case err == io.EOF:
-			_ = to.CloseWrite()
-			return
+		case r.hasEnded():
+			return net.ErrClosed
+		case !isAdmitted:
+			return errFlushed
+		case n == 0:
+			return err
 		}
-		if err != nil {
-			r.cut()
-			return
+		r.pacer.request(buf[:n])
+		faketime.NoteTransfer(n)
+		if _, err := r.server.Write(buf[:n]); err != nil {
+			return err
 		}
 	}
 }
 
-// admitRequest returns when data may go to the server or the connection has ended.
-func (r *relay) admitRequest(data []byte) {
-	if len(data) == 0 {
-		return
+// forwardResponses copies from the server to the client, and returns why it has stopped.
+func (r *relay) forwardResponses() error {
+	buf := make([]byte, relayBuffer)
+	for {
+		n, err := r.server.Read(buf)
+		r.pacer.suspend() // a search may hold the response
+		r.admitResponse()
+		r.pacer.response(buf[:n])
+		switch {
+		case r.hasEnded():
+			return net.ErrClosed
+		case n == 0:
+			return err
+		case concurrent.Closed(r.exited):
+			continue
+		}
+		r.isBulk.Store(false)
+		faketime.NoteTransfer(n)
+		// A client that is gone may have left requests, which a cut would discard.
+		if _, err := r.client.Write(buf[:n]); err != nil && concurrent.Closed(r.forwarded) {
+			return err
+		}
 	}
+}
+
+func (r *relay) hasEnded() bool { return r.ctx.Err() != nil || r.p.Context().Err() != nil }
+
+// admitRequest returns when data may go to the server or the connection has ended. It reports false
+// if the process has exited while a search held data back.
+func (r *relay) admitRequest(data []byte) bool {
 	name, known := r.stream.Feed(data)
 	if e := r.latest.Load(); e != nil {
 		if !concurrent.Closed(e.answered) {
-			return // the server may need these bytes before it responds
+			return true // the server may need these bytes before it responds
 		}
-		r.await(e.done)
+		select {
+		case <-e.done:
+		case <-r.exited:
+		case <-r.ctx.Done():
+		}
 	}
 	if name == "" && !known {
 		name = "later exchange"
@@ -116,20 +153,26 @@ func (r *relay) admitRequest(data []byte) {
 			name = fmt.Sprint("exchange ", r.numbered)
 		}
 	}
-	if name != "" && r.ctx.Err() == nil {
-		begun, refused := make(chan struct{}), make(chan struct{})
-		if core.InRun(r.p) && name != "COMMIT" { // which has the content of the step before it
-			r.call.Content = exchangeContent(data)
-		}
-		r.call.HTTP = known && requestLine.Match(data)
-		go r.step(name, r.call, begun, refused)
-		select {
-		case <-begun:
-		case <-refused:
-			r.refuse(data)
-		case <-r.ctx.Done():
-		}
+	if name == "" || r.ctx.Err() != nil || concurrent.Closed(r.exited) {
+		return true
 	}
+	begun, refused := make(chan struct{}), make(chan struct{})
+	if core.InRun(r.p) && name != "COMMIT" { // which has the content of the step before it
+		r.call.Content = exchangeContent(data)
+	}
+	r.call.HTTP = known && requestLine.Match(data)
+	r.call.Withheld = new(atomic.Bool)
+	go r.step(name, r.call, begun, refused)
+	select {
+	case <-begun:
+	case <-refused:
+		r.refuse(data)
+	case <-r.exited:
+		// A held request counts as not yet written. Its delivery would hide a missing wait for it.
+		return concurrent.Closed(begun) || !r.call.Withheld.Load()
+	case <-r.ctx.Done():
+	}
+	return true
 }
 
 // step runs an exchange. It has its own goroutine, because both directions must keep moving.
@@ -147,7 +190,7 @@ func (r *relay) step(name string, call core.Call, begun, refused chan<- struct{}
 	case errors.Is(err, core.ErrUnavailable):
 		close(refused)
 	case err != nil:
-		r.cut()
+		r.end()
 	default:
 		close(e.done)
 	}

@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -43,6 +44,7 @@ func (a *App) crashAtClose() {
 // drain waits for the connections of an incarnation that has returned, and logs those that stay open.
 func (p *Process) drain() {
 	p.link.Drain()
+	core.RunExitHooks(p)
 	// A child cannot leak a client, and Process.Crash may have come before the return.
 	if !p.app.k.core.Options.NoLeaks || p.in.HasChild() || p.in.Crashed() {
 		return

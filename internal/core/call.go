@@ -1,12 +1,17 @@
 package core
 
-import "errors"
+import (
+	"errors"
+	"sync/atomic"
+)
 
 // Call tells a search which call an External step is, among those with its name.
 type Call struct {
 	Content uint32 // a hash of at most [ContentBits] bits, or 0 if the content is unknown
 	Lane    uint64 // the goroutine or connection; the calls of one lane have a fixed order
 	HTTP    bool   // the caller turns [ErrUnavailable] into a response
+	// Withheld, if not nil, is set before a fault holds or fails the call ahead of its effect.
+	Withheld *atomic.Bool
 }
 
 // ErrUnavailable is the result of an HTTP step that is not forwarded and gets the status 503.
@@ -19,12 +24,15 @@ const ContentBits = 24
 type ProcessHandle struct {
 	cluster *Cluster
 	step    *stepFunc // a pointer keeps a Process comparable
+	exit    *exitHooks
 }
 
 type stepFunc = func(name string, call Call, fn func() error) error
 
 // NewProcessHandle returns the handle of a process.
-func NewProcessHandle(c *Cluster, step stepFunc) ProcessHandle { return ProcessHandle{c, &step} }
+func NewProcessHandle(c *Cluster, step stepFunc) ProcessHandle {
+	return ProcessHandle{c, &step, new(exitHooks)}
+}
 
 func (h *ProcessHandle) coreProcess() *ProcessHandle { return h }
 

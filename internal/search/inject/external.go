@@ -31,6 +31,9 @@ func (in *injector) runCall(p *fakekafka.Process, name string, call core.Call, f
 	in.beforeDataStep(cl)
 	r := in.callStep(cl, name, call)
 	defer in.finish(r)
+	if call.Withheld != nil {
+		call.Withheld.Store(r.fault.Kind != "" && !r.fault.Kind.Spec().After)
+	}
 
 	if err := in.interfere(r, false); err != nil {
 		return err
