@@ -27,6 +27,7 @@ func failAfter(fn func() error) error {
 
 // harness is a running process whose steps are recorded and can be faulted, as in a search.
 type harness struct {
+	k   *fakekafka.Cluster
 	app *fakekafka.App
 	p   *fakekafka.Process
 
@@ -36,10 +37,10 @@ type harness struct {
 	faults map[string]fault
 }
 
-func start(t *testing.T) *harness {
+func start(t *testing.T, opts ...fakekafka.Option) *harness {
 	h := &harness{faults: map[string]fault{}}
-	k := fakekafka.Start(t, core.InSearch(hooks{h: h}))
-	h.app = k.Go("worker", idle)
+	h.k = fakekafka.Start(t, append(opts, core.InSearch(hooks{h: h}))...)
+	h.app = h.k.Go("worker", idle)
 	h.p = h.app.Process()
 	return h
 }
@@ -71,6 +72,10 @@ type hooks struct {
 func (hooks) WaitEnded(bool) {}
 
 func (hooks) Disturbing() bool { return false }
+
+func (hooks) Stopping() bool { return false }
+
+func (hooks) HasFaults() bool { return false }
 
 func (hooks) Started(core.Process, core.Controls) {}
 

@@ -67,6 +67,9 @@ func (c *pacer) response(data []byte) {
 	})
 }
 
+// noteOneWay notes that the latest request has no response.
+func (c *pacer) noteOneWay() { c.update(func() { c.conversation.Response(nil) }) }
+
 func (c *pacer) suspend() { c.update(func() { c.isSuspended = true }) }
 func (c *pacer) close()   { c.update(func() { c.isClosed = true }) }
 

@@ -35,7 +35,8 @@ const (
 //
 // A step lasts from a request until the first bytes of the server's response. A step that fails
 // resets the connection, so it loses either the request or the response. Requests that the client
-// sends while it waits belong to the same step.
+// sends while it waits belong to the same step. So does the request after a command that has no
+// response, such as MySQL's COM_STMT_CLOSE.
 //
 // The name of a step is name followed by a description of the request:
 //

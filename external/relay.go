@@ -39,14 +39,9 @@ type relay struct {
 
 	// Only the goroutine that forwards requests uses these.
 	stream   stepname.Stream
+	oneWay   stepname.OneWay
 	numbered int
 	call     core.Call // of the last step
-}
-
-// exchange is one step.
-type exchange struct {
-	answered chan struct{} // closed when the server has sent bytes or closed the connection
-	done     chan struct{} // closed when the step has succeeded
 }
 
 func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *relay {
@@ -97,12 +92,26 @@ func (r *relay) forwardRequests() error {
 		case n == 0:
 			return err
 		}
-		r.pacer.request(buf[:n])
-		faketime.NoteTransfer(n)
-		if _, err := r.server.Write(buf[:n]); err != nil {
+		if err := r.send(buf[:n]); err != nil {
 			return err
 		}
 	}
+}
+
+// send writes to the server, and suspends the step if it expects no response so far.
+func (r *relay) send(data []byte) error {
+	mayRespond, isComplete := r.oneWay.Feed(data)
+	e := r.latest.Load()
+	if e != nil {
+		e.activate(mayRespond)
+	}
+	r.pacer.request(data)
+	faketime.NoteTransfer(len(data))
+	_, err := r.server.Write(data)
+	if e != nil && isComplete && e.suspend() {
+		r.pacer.noteOneWay()
+	}
+	return err
 }
 
 // forwardResponses copies from the server to the client, and returns why it has stopped.
@@ -177,8 +186,9 @@ func (r *relay) admitRequest(data []byte) bool {
 
 // step runs an exchange. It has its own goroutine, because both directions must keep moving.
 func (r *relay) step(name string, call core.Call, begun, refused chan<- struct{}) {
-	e := &exchange{answered: make(chan struct{}), done: make(chan struct{})}
-	err := core.Step(r.p, r.name+" "+name, call, func() error {
+	e := &exchange{p: r.p, name: r.name + " " + name, answered: make(chan struct{}), done: make(chan struct{})}
+	err := core.Step(r.p, e.name, call, func() error {
+		defer e.activate(true)
 		r.latest.Store(e)
 		close(begun)
 		if r.await(e.answered); !concurrent.Closed(e.answered) {

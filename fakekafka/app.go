@@ -153,7 +153,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		return supervisor.Program{}, err
 	}
 	p := &Process{app: a, in: in}
-	p.processHandle = core.NewProcessHandle(a.k.core, p.step)
+	p.processHandle = core.NewProcessHandle(a.k.core, p.step, p.suspendStep)
 	var err error
 	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, in.Crashed); err != nil {
 		return supervisor.Program{}, err

@@ -57,3 +57,5 @@ func (p *Process) step(name string, about core.Call, fn func() error) error {
 		return call()
 	})
 }
+
+func (p *Process) suspendStep(name string) (resume func()) { return p.link.SuspendStep(name) }

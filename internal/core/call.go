@@ -24,14 +24,17 @@ const ContentBits = 24
 type ProcessHandle struct {
 	cluster *Cluster
 	step    *stepFunc // a pointer keeps a Process comparable
+	suspend *suspendFunc
 	exit    *exitHooks
 }
 
 type stepFunc = func(name string, call Call, fn func() error) error
 
+type suspendFunc = func(name string) (resume func())
+
 // NewProcessHandle returns the handle of a process.
-func NewProcessHandle(c *Cluster, step stepFunc) ProcessHandle {
-	return ProcessHandle{c, &step, new(exitHooks)}
+func NewProcessHandle(c *Cluster, step stepFunc, suspend suspendFunc) ProcessHandle {
+	return ProcessHandle{c, &step, &suspend, new(exitHooks)}
 }
 
 func (h *ProcessHandle) coreProcess() *ProcessHandle { return h }
@@ -44,4 +47,10 @@ func InRun(p processHolder) bool { return p.coreProcess().cluster.Options.Search
 // Step is fakekafka.Process.Step with a description of the call. It leaves [AwaitServer] to fn.
 func Step(p processHolder, name string, call Call, fn func() error) error {
 	return (*p.coreProcess().step)(name, call, fn)
+}
+
+// SuspendStep makes waits ignore one step with that name. The step's function must be running from
+// this call until the only call of resume.
+func SuspendStep(p processHolder, name string) (resume func()) {
+	return (*p.coreProcess().suspend)(name)
 }

@@ -31,8 +31,9 @@ type Series struct {
 
 type series struct {
 	Series
-	calling int // the Steps that are in their call
-	ended   time.Time
+	calling   int // the Steps that are in their call
+	suspended int // those of calling that wait for nothing
+	ended     time.Time
 }
 
 // steps holds the series of an incarnation by name.
@@ -73,6 +74,31 @@ func (l *Link) Step(name string, call func() error, around func(call func() erro
 	})
 }
 
+// SuspendStep omits one step from Steps until resume is called. The step must be in its call for all
+// of that time.
+func (l *Link) SuspendStep(name string) (resume func()) {
+	defer l.reg.Loop.Notify()
+	l.steps.mu.Lock()
+	defer l.steps.mu.Unlock()
+	s := l.steps.byName[name]
+	s.suspended++
+	s.ended = time.Now()
+	return func() {
+		defer l.reg.Loop.Notify()
+		l.steps.mu.Lock()
+		defer l.steps.mu.Unlock()
+		s.wake(time.Now())
+		s.suspended--
+	}
+}
+
+// wake restarts the series' time after a pause in which all of its steps were suspended.
+func (s *series) wake(now time.Time) {
+	if s.Steps == s.suspended && now.Sub(s.ended) > stepGap {
+		s.Began = now
+	}
+}
+
 // join adds a step to the series of its name, or begins a new one.
 func (all *steps) join(name string, now time.Time) *series {
 	over := func(_ string, s *series) bool { return s.Steps == 0 && now.Sub(s.ended) > stepGap }
@@ -86,6 +112,7 @@ func (all *steps) join(name string, now time.Time) *series {
 		s = &series{Series: Series{Name: name, Began: now}}
 		all.byName[name] = s
 	}
+	s.wake(now)
 	s.Steps++
 	return s
 }
@@ -111,8 +138,9 @@ func (reg *Registry) Steps() (all []Series) {
 		}
 		l.steps.mu.Lock()
 		for _, s := range l.steps.byName {
-			if s.Steps > 0 || now.Before(s.Until) {
+			if s.Steps > s.suspended || now.Before(s.Until) {
 				view := s.Series
+				view.Steps -= s.suspended
 				view.Process, view.Scope, view.Held = owner.Name, l.Scope, s.Steps > s.calling
 				all = append(all, view)
 			}
