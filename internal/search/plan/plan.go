@@ -98,6 +98,7 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 		addToCore(schedule.Produces, []schedule.Kind{schedule.Stall}, early)
 	}
 	writes, reads := firstOccurrences(visits)
+	writes, extraExchanges := c.aimAtInput(writes, visits)
 	for _, firsts := range [][]schedule.Visit{writes, reads} {
 		for _, cl := range classes {
 			if c.Bubble || !cl.inBubble {
@@ -133,6 +134,11 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	for _, v := range slices.Concat(writes, reads) {
 		if c.allows(schedule.HTTPError, v) || (v.HTTP && c.Command && c.hasDefaults()) {
 			plan(&p.Optional, schedule.HTTPError, v)
+		}
+	}
+	for _, v := range extraExchanges {
+		if c.allows(schedule.DropConnection, v) {
+			plan(&p.Optional, schedule.DropConnection, v)
 		}
 	}
 	for _, v := range firstPartial {
