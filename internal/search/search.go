@@ -159,6 +159,10 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 	if res.Failure != nil {
 		s.announce(res, nil)
 		found := s.confirm(res)
+		nameAsGiven(&found, faults)
+		if s.Command != nil {
+			found.Command = s.Command.ReplayCommand(found.Schedule.String())
+		}
 		s.showVerdict(found)
 		s.report.Failures = []report.Finding{found}
 	}
