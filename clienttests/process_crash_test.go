@@ -159,6 +159,37 @@ func TestCrashedProducerDoesNotDialInALoop(t *testing.T) {
 	}
 }
 
+// The function leaves the backoff to the Writer. Without one, it would stop the clock of the bubble.
+func TestCrashedWriterGetsNetworkErrorsAndBacksOff(t *testing.T) {
+	t.Parallel()
+	const tooMany = 2000
+	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		var errs []error
+		held, returned := k.On(fakekafka.Produce).Times(1).Hold(), make(chan struct{})
+		app := k.Go("worker", func(_ context.Context, p *fakekafka.Process) error {
+			defer close(returned)
+			transport := &kafka.Transport{Dial: p.DialContext}
+			defer transport.CloseIdleConnections()
+			w := &kafka.Writer{Addr: kafka.TCP(p.Addrs()...), Topic: "in", Transport: transport, RequiredAcks: kafka.RequireAll, BatchSize: 1}
+			defer w.Close()
+			for began := time.Now(); time.Since(began) < 5*time.Second && len(errs) < tooMany; {
+				errs = append(errs, w.WriteMessages(context.Background(), kafka.Message{Value: []byte("x")}))
+			}
+			return nil
+		})
+		held.Await(t)
+		app.Crash()
+		held.Release()
+		<-returned
+		require.Less(t, len(errs), tooMany)
+		for _, err := range errs[1:] { // the first write had a connection
+			var each kafka.WriteErrors
+			require.ErrorAs(t, err, &each)
+			require.ErrorAs(t, each[0], new(net.Error))
+		}
+	}, fakekafka.Brokers(3), fakekafka.Topic("in", 1))
+}
+
 func TestOwnClientsOfATestAreRefusedAfterACrash(t *testing.T) {
 	t.Parallel()
 	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {

@@ -15,7 +15,7 @@ type Process struct {
 	in   *supervisor.Incarnation
 	link *process.Link
 
-	lateDials atomic.Int64 // by franz-go, after the incarnation has ended
+	lateDials atomic.Int64 // by franz-go and kafka-go, after the incarnation has ended
 }
 
 // Name returns the name given to [Cluster.Go] or [Cluster.Exec].

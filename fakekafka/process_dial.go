@@ -34,16 +34,17 @@ func (p *Process) refuseDial(network string) error {
 	case goroutines.StartedBy(goroutines.FranzGo) && !needsBackoff(p.lateDials.Add(1)):
 		// franz-go retries a *net.OpError or an *os.SyscallError for up to a minute, and EndTxn forever.
 		return fmt.Errorf("dial %s: connect: %w: %s", network, syscall.ECONNREFUSED, ended)
-	case goroutines.StartedBy(goroutines.KafkaGo) && p.in.Label.MarksCaller():
+	case goroutines.StartedBy(goroutines.KafkaGo) && p.in.Label.MarksCaller() && !needsBackoff(p.lateDials.Add(1)):
 		// A Writer retries whatever matches ECONNREFUSED, and its Close waits for all attempts.
-		return errors.New(refused.Error())
+		return &net.OpError{Op: "dial", Net: network, Err: errors.New(refused.Err.Error())}
 	}
 	return refused
 }
 
-// needsBackoff reports whether franz-go's nth dial after the end gets an error that it retries.
-// Only such an error makes it pause: after others, it repeats InitProducerId in a loop that stops the
-// clock of a bubble. A client that is closing needs far fewer dials than quickDials.
+// needsBackoff reports whether a client's nth dial after the end gets an error that it retries.
+// Only such an error makes it pause: after others, franz-go repeats InitProducerId, and a service
+// may repeat a write of kafka-go, in a loop that stops the clock of a bubble. A client
+// that is closing needs far fewer dials than quickDials.
 func needsBackoff(n int64) bool {
 	const quickDials = 500
 	return n > quickDials && n%2 == 0
