@@ -16,6 +16,7 @@ func (p *Process) announce() {
 			App: a, Stopping: p.in.TermEnded(), Running: a.s.Running, Crashed: p.in.Crashed,
 			WaitLimit: a.k.core.Options.WaitLimit, Redeploy: p.in.Redeploy, Replicate: a.replicate,
 			RestartAtExit: p.in.RestartAtExit, MissedStop: p.in.MissedStop, HasChild: p.in.HasChild,
+			JoinOutcomes: p.link.JoinOutcomes, ExpectNoJoin: p.link.ExpectNoJoin,
 		})
 	}
 }

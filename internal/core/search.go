@@ -80,6 +80,11 @@ type Controls struct {
 	HasChild func() bool
 	// RestartAtExit makes the next incarnation start even if this one exits without an error.
 	RestartAtExit func()
+	// JoinOutcomes returns true for each group that the incarnation has joined, and false for each
+	// other group for which it has used up its time to join.
+	JoinOutcomes func() map[string]bool
+	// ExpectNoJoin keeps the waits for these groups from giving the incarnation that time.
+	ExpectNoJoin func(groups []string)
 	// Replicate starts a second instance, which ends with the first, and returns its name. It
 	// returns "" if the application is stopping or already has one.
 	Replicate func() string

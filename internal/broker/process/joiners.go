@@ -27,7 +27,7 @@ func (reg *Registry) Joiners(group string) (all []Joiner) {
 		switch {
 		case l.joined[group]:
 			members = append(members, l)
-		case isNew && l.isAvailableTo(group):
+		case isNew && l.isAvailableTo(group) && !slices.Contains(l.neverJoins, group):
 			candidates = append(candidates, l)
 		}
 	}

@@ -65,6 +65,7 @@ type Link struct {
 	listener *transport.Listener
 	startup
 	steps      steps
+	outcomes   joinOutcomes
 	suspect    *Bypass // see noteOutsider; Registry.mu guards it
 	beforeStop *Link   // the state at Stopped, until StartAgain; Registry.mu guards it
 

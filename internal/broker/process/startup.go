@@ -35,6 +35,7 @@ type startup struct {
 
 	started       time.Time // when the test last started the application
 	disregardedBy []string  // the groups whose waits no longer expect it to join
+	neverJoins    []string  // see ExpectNoJoin
 	workedFirst   bool      // it produced or fetched before it joined its first group
 
 	connectedBefore bool // a client has connected to an earlier incarnation

@@ -51,6 +51,7 @@ func (reg *Registry) joined(r *transport.Request, id *string, code int16) {
 			l.workedFirst = l.owner.Working.Load()
 		}
 		l.joined[group] = true
+		l.outcomes.note(group, true)
 	}
 }
 

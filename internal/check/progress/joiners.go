@@ -105,6 +105,7 @@ func (j *Joiners) waitsFor(p process.Joiner, end time.Time) bool {
 	}
 	j.awaited[p.FullName] = false
 	if limit == joinLimit { // otherwise a wait with more time can still cover it
+		b.Processes.NoteMissedJoin(p, j.id)
 		b.Processes.Disregard(p, j.id)
 	}
 	b.Journal.NoteTimeLimitIn(p.Scope, "a wait continues", limit.Round(time.Millisecond),

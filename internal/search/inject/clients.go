@@ -24,6 +24,7 @@ type client struct {
 // started registers an incarnation.
 func (in *injector) started(p *fakekafka.Process, controls core.Controls) {
 	inc := newIncarnation(p, controls)
+	in.skipFutileWaits(inc)
 	cl := &client{incarnation: inc, evictions: map[string]int{}, permanentErrors: map[string]*permanentError{}}
 	p.Cleanup(func() { in.skipTimeouts(inc) })
 	in.mu.Lock()

@@ -122,7 +122,7 @@ func (rec *recorder) noteExclusive() {
 func (rec *recorder) baseline() plan.Baseline {
 	b := plan.Baseline{
 		Members: map[plan.Membership]int{}, Groups: map[string]string{},
-		Processes: len(rec.latest), Starts: len(rec.incarnations),
+		Processes: len(rec.latest), Starts: len(rec.incarnations), NeverJoins: rec.neverJoins(),
 		Calls: rec.calls.snapshot(), Gaps: slices.Clip(rec.gaps), ShortTimers: true, Exclusive: rec.exclusive,
 	}
 	for p, inc := range rec.incarnations {

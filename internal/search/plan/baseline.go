@@ -19,6 +19,9 @@ type Baseline struct {
 	WriteAfter time.Duration // the longest time from a first step to the first Produce
 	Exclusive  bool          // a client cannot run in several bubbles at once
 	Took       time.Duration // on the run's own clock
+	// NeverJoins has, by process, the groups that waited in vain for its first incarnation, and that
+	// none of its incarnations has joined.
+	NeverJoins map[string][]string
 }
 
 // Membership is a process in a group.
