@@ -43,6 +43,12 @@ func parseExchange(v schedule.Visit) (server string, isNumbered bool) {
 	return match[1], match[2] == ""
 }
 
+// isRepeatedExchange reports whether a step is an unnamed exchange, and not the first with its name.
+func isRepeatedExchange(s schedule.Step) bool {
+	server, _ := parseExchange(schedule.Visit{Step: s})
+	return server != "" && s.Occurrence > 1
+}
+
 func findExchanges(visits []schedule.Visit) (all []*exchanges) {
 	hasInput := map[string]bool{}
 	for _, v := range visits {

@@ -86,3 +86,18 @@ func TestCoreKeepsTheExchangesThatAFilterSelects(t *testing.T) {
 	o := Options{Filter: func(f schedule.Fault) bool { return f.Step.Occurrence == 1 }}
 	require.Equal(t, "SSSSSSSSSSSSSxFxxxxC", marked(script, planOf(o, false, proxyVisits(script))))
 }
+
+func TestRepeatedExchangeHasOneUrgentCrash(t *testing.T) {
+	o := Options{Faults: []schedule.Kind{schedule.CrashAfter}}
+	for at, want := range map[int]int{12: 3, 13: 1} {
+		visits := proxyVisits(strings.Repeat("x", 14))
+		for n := range 3 {
+			progress := schedule.Step{Process: "w", API: fakekafka.OffsetCommit, Occurrence: n + 1}
+			visits[at].OvertakenBy = append(visits[at].OvertakenBy, schedule.Commit{Progress: progress})
+		}
+		urgent, others := o.FollowUps(schedule.Schedule{{Kind: schedule.DropConnection, Step: visits[at].Step}}, visits)
+		require.Len(t, urgent, want)
+		require.Equal(t, 1, urgent[want-1][1].Step.Occurrence)
+		require.Len(t, others, 3-want)
+	}
+}

@@ -54,6 +54,11 @@ func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (u
 	}
 	if f.Kind != schedule.Stall {
 		crashes, rest := c.laterCrashes(fired, effect, overtaking)
+		if earliest := len(crashes) - 1; earliest > 0 && isRepeatedExchange(f.Step) {
+			// Its retry has another name on the new connection, so later commits only seem to overtake
+			// it. The core has several such exchanges, and would grow by half.
+			crashes, rest = crashes[earliest:], slices.Concat(crashes[:earliest], rest)
+		}
 		urgent, others = append(urgent, crashes...), append(others, rest...)
 	} else if len(effect) > 0 && len(effect[0].OvertakenBy) > 0 && c.MaxFaults > 1 {
 		f.Kind = schedule.Hold
