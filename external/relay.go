@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
 const (
@@ -48,6 +49,7 @@ func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *r
 	r := &relay{p: p, name: name, client: client, server: server, pacer: newPacer(p, name, server.RemoteAddr())}
 	r.exited, r.forwarded = make(chan struct{}), make(chan struct{})
 	r.call.Lane = goroutineID() // each connection has its own
+	r.call.IsAbandoned = func() bool { return sockets.HungUp(client) }
 	r.ctx, r.cancel = context.WithCancel(p.Context())
 	return r
 }

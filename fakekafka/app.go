@@ -191,7 +191,9 @@ const maxLoggedErrors = 3
 func (a *App) note(kind supervisor.EventKind, event string, err error) {
 	if err != nil {
 		event += ": " + supervisor.Summary(err)
-		if a.k.tb != nil && a.errors.Add(1) <= maxLoggedErrors {
+		if a.k.childPanicsFail() && supervisor.IsGoPanic(err) {
+			defer a.fail(err)
+		} else if a.k.tb != nil && a.errors.Add(1) <= maxLoggedErrors {
 			a.k.tb.Logf("fakekafka: process %q failed: %v", a.name, err)
 		}
 	}

@@ -28,3 +28,8 @@ func (k *Cluster) errorsFail() bool {
 	}
 	return k.core.Options.NoProcessErrors && !k.hasFaults() && k.core.Backend.CheckOpen() == nil
 }
+
+func (k *Cluster) childPanicsFail() bool {
+	h := k.core.Options.Harness
+	return h != nil && h.ChildPanicsFail && !k.hasFaults()
+}

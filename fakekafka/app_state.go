@@ -41,7 +41,8 @@ func (a *App) state() diagnose.Process {
 	if s.Failures == 0 { // otherwise a cause has the count
 		s.State.Restarts = s.Incarnation - 1
 	}
-	wasStoppedByHarness := a.k.core.Options.Harness != nil && s.Failures == 0 // an error has the output
+	// The error of a failed child already includes its output.
+	wasStoppedByHarness := a.k.core.Options.Harness != nil && s.Failures == 0
 	if s.Running || s.IsFinished || wasStoppedByHarness {
 		s.State.Output = p.in.Output()
 	}

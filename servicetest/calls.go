@@ -2,8 +2,10 @@ package servicetest
 
 import (
 	"fmt"
+	"net"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -24,7 +26,7 @@ const (
 type calls struct {
 	mu    sync.Mutex
 	kinds callKinds
-	hold  *callHold // nil unless it is waiting for its call
+	hold  *callHold // the latest one, or nil
 }
 
 // A callHold blocks one call before its effect.
@@ -33,6 +35,8 @@ type callHold struct {
 	skips          int // the number of names that it lets pass
 	skipped        map[string]bool
 	name           string // of the call; valid once held is closed
+	limit          time.Duration
+	release        func()
 	held, released chan struct{}
 }
 
@@ -44,14 +48,24 @@ func (c *calls) seen() callKinds {
 	return c.kinds
 }
 
-// holdNext holds a call of an instance until release is called. It first lets the calls with a number
-// of different names pass.
-func (c *calls) holdNext(instance string, skips int) (_ *callHold, release func()) {
-	h := &callHold{instance: instance, skips: skips, skipped: map[string]bool{}, held: make(chan struct{}), released: make(chan struct{})}
+func (c *calls) isHolding() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.hold != nil && c.hold.isHeld() && !concurrent.Closed(c.hold.released)
+}
+
+// holdNext holds a call of an instance until its release, for at most limit. With a skips of 0, that is
+// the next call. With 1, it is the next that has a second name, and so on.
+func (c *calls) holdNext(instance string, skips int, limit time.Duration) *callHold {
+	h := &callHold{
+		instance: instance, skips: skips, skipped: map[string]bool{}, limit: limit,
+		held: make(chan struct{}), released: make(chan struct{}),
+	}
+	h.release = sync.OnceFunc(func() { close(h.released) })
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hold = h
-	return h, sync.OnceFunc(func() { close(h.released) })
+	return h
 }
 
 // before implements core.Harness.BeforeStep.
@@ -64,12 +78,20 @@ func (c *calls) before(process core.Process, name string, call core.Call) error 
 	if h == nil {
 		return nil
 	}
+	if call.Withheld != nil {
+		call.Withheld.Store(true)
+	}
+	defer h.release()
 	select {
+	case <-time.After(h.limit): // the test may be blocked by a lock that the caller has
 	case <-h.released:
 	case <-p.Context().Done():
 	}
 	if p.Context().Err() != nil { // a real process would be gone
 		return fmt.Errorf("fakekafka: incarnation %d of process %q has ended", p.Incarnation(), p.Name())
+	}
+	if call.IsAbandoned != nil && call.IsAbandoned() { // a late effect would hide that the service has dropped it
+		return net.ErrClosed
 	}
 	return nil
 }
@@ -84,14 +106,14 @@ func (c *calls) note(instance, name string, call core.Call) *callHold {
 		c.kinds |= otherCalls
 	}
 	h := c.hold
-	if h == nil || h.instance != instance || h.skipped[name] || concurrent.Closed(h.released) {
+	if h == nil || h.instance != instance || h.skipped[name] || h.isHeld() || concurrent.Closed(h.released) {
 		return nil
 	}
 	if len(h.skipped) < h.skips {
 		h.skipped[name] = true
 		return nil
 	}
-	c.hold, h.name = nil, name
+	h.name = name
 	close(h.held)
 	return h
 }

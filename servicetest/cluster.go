@@ -24,7 +24,7 @@ func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
 	}
 	harness := core.Set(func(o *core.Options) {
 		o.NoProcessErrors = r.restarts == noRestart
-		o.Harness = new(core.Harness)
+		o.Harness = &core.Harness{ChildPanicsFail: r.restarts == noRestart || r.childPanicsFail}
 	})
 	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), harness}, more)
 }

@@ -219,7 +219,7 @@ func (f *faultSearch) coverage(r *searchreport.Report) string {
 // forKafkaGo replaces the remedies that the Writer of kafka-go has no setting for.
 func forKafkaGo(f searchreport.Finding) searchreport.Finding {
 	if slices.Contains([]cause.Remedy{cause.UseIdempotence, cause.UseTransaction, cause.StateInside}, cause.Remedy(f.Remedy)) {
-		f.Remedy = "the Writer of kafka-go has neither idempotence nor transactions, so omit ExactlyOnce or use another client"
+		f.Remedy = "omit ExactlyOnce, or write with a client that has idempotence and transactions, which the Writer of kafka-go lacks"
 	}
 	f.Others = slices.Clone(f.Others)
 	for i, other := range f.Others {

@@ -32,7 +32,7 @@ func (b *testbed) event(format string, args ...any) {
 	b.beginEvent(format, args...)
 }
 
-// beginEvent is event for a moment that must not pass. It does not read the store.
+// beginEvent is like event, but does not read the store. The work in progress could end meanwhile.
 func (b *testbed) beginEvent(format string, args ...any) {
 	b.ignored = nil
 	b.observer.Note(report.Note{At: b.k.Now(), Text: fmt.Sprintf(format, args...)})
@@ -49,6 +49,9 @@ func (b *testbed) evidence() *report.Evidence {
 	e := b.observer.Evidence()
 	e.InputAt, e.Owners, e.WhyOnce = b.checker.InputAt, b.checker.Owners(), b.rules.whyOnce
 	e.IsDatabase = (b.profile.calls | b.calls.seen()) == otherCalls
+	if len(b.faults) > 0 { // the search names the event
+		e.Extras = nil
+	}
 	return &e
 }
 

@@ -5,9 +5,10 @@ import "github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 // rules say what a run accepts. They do not change during the run. The zero value accepts the least,
 // and no rule accepts a missing result.
 type rules struct {
-	duplicates duplicateRule
-	restarts   restartRule
-	whyOnce    string // see report.Evidence
+	duplicates      duplicateRule
+	restarts        restartRule
+	childPanicsFail bool   // even though an error causes a restart
+	whyOnce         string // see report.Evidence
 
 	ignoresWrongResults bool // any order, unknown outputs, unwanted effects and wrong offsets
 	ignoresOrder        bool
@@ -15,7 +16,7 @@ type rules struct {
 	ignoresRemovals     bool // the results are not checked again after the last stop
 	requiresEarlyInput  bool // see verdict.Contract
 
-	waitsLong     bool // instances restart, although the checker knows of no disturbance
+	waitsLong     bool // all waits have the long limit, because instances restart without a disturbance
 	timesStop     bool // the workload applies its own limit to a stop
 	endsWithCrash bool
 }
@@ -45,8 +46,12 @@ var (
 	incidentRules    = rules{duplicates: excused, restarts: afterError}
 	// uncertainWriteRules apply if the service may not know whether its write has taken effect.
 	uncertainWriteRules = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
-	// heldCallRules accept whatever follows if the service's own timeout ends the call, except a loss.
-	heldCallRules = rules{duplicates: ignored, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
+	// heldCallRules accept whatever follows if the service's own timeout ends the call, except a loss or a
+	// panic.
+	heldCallRules = rules{
+		duplicates: ignored, restarts: afterAnyEnd, childPanicsFail: true,
+		ignoresWrongResults: true, ignoresCommits: true,
+	}
 )
 
 // A severity is what a finding means for its run.

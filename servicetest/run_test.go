@@ -9,9 +9,11 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"os/signal"
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -89,6 +91,7 @@ type variant struct {
 	inBacklog func(testing.TB) // it is called as Reset
 	atStop    func() error
 	skip      []string
+	isChild   bool // it panics at its stop
 	passes    bool
 	want      []string // regular expressions for the output
 }
@@ -106,6 +109,9 @@ func (v variant) service() servicetest.Service {
 			t.Cleanup(func() { t.Log("failed:", t.Failed()) })
 		},
 		Start: func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			if v.isChild {
+				return k.Exec(name, func(*fakekafka.Process) *exec.Cmd { return command("child") })
+			}
 			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
 				t.Log("it is starting")
 				if err := capitalize(ctx, p.Bootstrap()); err != nil || v.atStop == nil {
@@ -145,14 +151,27 @@ var variants = map[string]variant{
 	}},
 	"error at a stop":          {atStop: func() error { return net.ErrClosed }, want: []string{`process "a": use of closed`, `log:\s+it is starting`}},
 	"accepted error at a stop": {atStop: func() error { return net.ErrClosed }, skip: []string{"RollingRestart"}, passes: true},
+	"panic of a child":         {isChild: true, skip: []string{"RollingRestart"}, want: []string{`exit status 2; it printed: panic: boom`}},
 	"panic at a stop":          {atStop: func() error { panic("boom") }, skip: []string{"RollingRestart"}, want: []string{`process "a": panic: boom`}},
+}
+
+const variable = "SERVICETEST_VARIANT"
+
+func command(name string) *exec.Cmd {
+	cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^TestRun$/Backlog")
+	cmd.Env = append(os.Environ(), variable+"="+name)
+	return cmd
 }
 
 // TestRun runs the subtest Backlog of each variant. It uses a child process, because Run may fail.
 func TestRun(t *testing.T) {
-	const variable = "SERVICETEST_VARIANT"
 	switch name := os.Getenv(variable); name {
 	case "":
+	case "child":
+		ctx, stop := signal.NotifyContext(t.Context(), syscall.SIGTERM)
+		defer stop()
+		require.NoError(t, capitalize(ctx, os.Getenv("KAFKA_BOOTSTRAP_SERVERS")))
+		panic("boom")
 	case "example":
 		currentTest = t
 		ExampleRun()
@@ -163,12 +182,13 @@ func TestRun(t *testing.T) {
 	}
 	all := maps.Clone(variants)
 	all["example"] = variant{passes: true, want: []string{`\d+ inputs, 0 with duplicates`}}
+	if runtime.GOOS == "windows" { // it hides the exit status after a stop
+		delete(all, "panic of a child")
+	}
 	for name, v := range all {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^TestRun$/Backlog")
-			cmd.Env = append(os.Environ(), variable+"="+name)
-			out, err := cmd.CombinedOutput()
+			out, err := command(name).CombinedOutput()
 			require.Equal(t, v.passes, err == nil, "%s", out)
 			for _, want := range v.want {
 				require.Regexp(t, want, string(out))

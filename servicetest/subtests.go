@@ -4,18 +4,21 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 )
 
 // A subtest plays a workload. The verdict follows in testbed.finish.
 type subtest struct {
-	name     string
-	play     func(*testbed)
-	rules    rules
-	role     role
-	runner   runner
-	needs    []need
-	cost     cost // of one run
-	isStrict bool
+	name        string
+	play        func(*testbed)
+	rules       rules
+	role        role
+	runner      runner
+	needs       []need
+	cost        cost // of one run
+	isStrict    bool
+	kafkaGoHint string // for a failure without a cause
 	// withCall is a second run, for Strict and a service that calls another system. It may be nil.
 	withCall *subtest
 }
@@ -73,7 +76,8 @@ var subtests = []subtest{{
 	rules: rules{duplicates: ignored, ignoresWrongResults: true, ignoresCommits: true, ignoresRemovals: true},
 }, {
 	name: "AbortedInput", play: abortedInput, role: special, isStrict: true, cost: cost{time.Second, 4},
-	rules: undisturbedRules,
+	kafkaGoHint: "kafka-go cannot discard aborted records; " + report.SkipAbortedInput,
+	rules:       undisturbedRules,
 }, {
 	name: "NewGroup", play: newGroup, role: special, isStrict: true, cost: cost{time.Second, 2},
 	rules: rules{requiresEarlyInput: true},

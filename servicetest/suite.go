@@ -138,8 +138,12 @@ func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 	slices.SortStableFunc(o.problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
 	var whole []string
 	for _, p := range o.problems {
-		if sub.role == special && p.Signature == "" && !p.Kind.AllowsMore() { // no other subtest has such input
+		mayBeDueToInput := sub.role == special && !p.Kind.AllowsMore() && p.Kind != verdict.OutOfTime
+		if mayBeDueToInput && p.Signature == "" { // no other subtest has such input
 			p.Signature = sub.name
+		}
+		if mayBeDueToInput && p.Cause == "" && sub.kafkaGoHint != "" && s.profile.requests.IsKafkaGo {
+			p.Facts = slices.Concat([]string{sub.kafkaGoHint}, p.Facts)
 		}
 		if hint := s.began.Unpaced(); hint != "" {
 			p.Facts = slices.Concat([]string{hint}, p.Facts)

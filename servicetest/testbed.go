@@ -79,6 +79,9 @@ func (b *testbed) setUp() {
 	if err != nil {
 		b.misuse("%v", err)
 	}
+	if b.t.Failed() {
+		b.t.FailNow()
+	}
 	partitions := b.k.Topic(s.In).Partitions()
 	if partitions == 0 {
 		b.misuse("the topic Service.In does not exist; add fakekafka.Topic(%q, 4) to Service.Options", s.In)

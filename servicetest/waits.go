@@ -31,7 +31,11 @@ func (b *testbed) step() {
 			_ = b.apps[name].Restart()
 		}
 	}
-	b.check(b.checker.Observe(b.observer.Read(b.checker.Unstored())))
+	unstored, blocks := b.checker.Unstored()
+	if b.calls.isHolding() { // Stored may need a lock that the caller has
+		unstored = nil
+	}
+	b.check(b.checker.Observe(b.observer.Read(unstored, blocks)))
 	if b.window > 0 {
 		b.input.Send(min(2, b.window-b.unhandled()))
 	}

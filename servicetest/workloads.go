@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the workloads that need no setting.
+// This file has the workloads that do not need Service.Strict.
 
 func backlog(b *testbed) {
 	b.commitFirstOffsets()
@@ -204,7 +204,7 @@ func brokenWrites(b *testbed) {
 	if len(b.known.invalid) == 0 {
 		b.startWorking("a")
 		b.disturb()
-	} else { // this part is first, because any other input may come after the only invalid one
+	} else { // this part is first, because the others could pass the only invalid input
 		b.commitFirstOffsets()
 		b.input.Send(sorted.Keys(b.known.invalid)[0])
 		b.event("1 instance had started")

@@ -85,7 +85,10 @@ func (c sink) store(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, d
 	if len(records) == 0 {
 		return nil
 	}
-	if err := p.Step("lookup", func() error { return nil }); err != nil {
+	d.mu.Lock() // Stored needs this lock too
+	err := p.Step("lookup", func() error { return nil })
+	d.mu.Unlock()
+	if err != nil {
 		return err
 	}
 	if ctx.Err() != nil { // only the cancellation of a call in progress shows the bugs

@@ -12,6 +12,8 @@ type Call struct {
 	HTTP    bool   // the caller turns [ErrUnavailable] into a response
 	// Withheld, if not nil, is set before a fault holds or fails the call ahead of its effect.
 	Withheld *atomic.Bool
+	// IsAbandoned, if not nil, reports whether the caller has closed the connection of the call.
+	IsAbandoned func() bool
 }
 
 // ErrUnavailable is the result of an HTTP step that is not forwarded and gets the status 503.

@@ -14,8 +14,10 @@ type Harness struct {
 	// BeforeStep, if set, is called before each call of a process to another system. It may block. Its
 	// error replaces the call.
 	BeforeStep func(p Process, name string, call Call) error
-	// AcceptsErrors turns NoProcessErrors off. A panic still fails the test.
+	// AcceptsErrors turns NoProcessErrors off.
 	AcceptsErrors atomic.Bool
+	// ChildPanicsFail makes the panic of a Go child fail a run without faults, even if errors do not.
+	ChildPanicsFail bool
 }
 
 // ProcessFailure is the detail of the symptom with which a process fails the test of a Harness.

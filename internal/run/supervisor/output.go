@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"os/exec"
 	"regexp"
 	"strings"
 	"sync"
@@ -82,6 +83,16 @@ func PanicLine(err error) string {
 		return exit.panic
 	}
 	return ""
+}
+
+// IsGoPanic reports whether the runtime of Go has ended a child. In other languages, an uncaught
+// exception can be the usual way to exit with an error.
+func IsGoPanic(err error) bool {
+	const status = 2
+	var exit *exec.ExitError
+	line := PanicLine(err)
+	isOfGo := strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ")
+	return isOfGo && errors.As(err, &exit) && exit.ExitCode() == status
 }
 
 // Summary returns the error of an incarnation in one line.

@@ -69,6 +69,9 @@ func (e *Evidence) uncommitted(at verdict.Place) string {
 }
 
 // CommitOutOfOrder describes a commit with which an instance has undone one of its own, or returns "".
+// It omits the commit of an input that was delivered again, as after a rebalance.
 func (e *Evidence) CommitOutOfOrder() string {
-	return e.movedBack(func(from, to commit) bool { return from.by == to.by })
+	return e.movedBack(func(from, to commit) bool {
+		return from.by == to.by && !e.isRedelivered(verdict.Place{Partition: to.Partition, Offset: to.Offset - 1})
+	})
 }

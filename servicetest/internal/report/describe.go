@@ -105,14 +105,16 @@ func (e *Evidence) store() string {
 	return "the store"
 }
 
+// SkipAbortedInput is the advice for a client that cannot pass that subtest.
+const SkipAbortedInput = "if no producer of the input uses transactions, add AbortedInput to Service.Skip"
+
 func (e *Evidence) causeOfAborted() string {
 	const cause = "the consumer reads aborted records"
-	const skip = "if no producer of the input uses transactions, add AbortedInput to Service.Skip"
 	switch {
 	case e.AsksForCommitted:
-		return cause + " although it asks for read_committed, so its client does not discard them; " + skip
+		return cause + " although it asks for read_committed, so its client does not discard them; " + SkipAbortedInput
 	case e.IsKafkaGo:
-		return cause + ", and kafka-go cannot discard them; " + skip
+		return cause + ", and kafka-go cannot discard them; " + SkipAbortedInput
 	}
 	return cause + "; it needs the isolation level read_committed"
 }

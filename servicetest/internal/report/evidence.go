@@ -81,6 +81,11 @@ func (e *Evidence) lastFetch(fits func(Fetch) bool) *Fetch {
 	return nil
 }
 
+func (e *Evidence) isRedelivered(at verdict.Place) bool {
+	has := func(f Fetch) bool { return f.has(at) }
+	return slices.ContainsFunc(e.Fetches[slices.IndexFunc(e.Fetches, has)+1:], has)
+}
+
 // writer returns the instance that wrote the output at a place.
 func (e *Evidence) writer(partition int32, offset int64) (writer string) {
 	for start := offset; writer == "" && start >= 0; start-- {
@@ -151,7 +156,7 @@ func (e *Evidence) notesBeforeExtra(p *Problem, in *verdict.Input) []Note {
 	}
 	p.Facts = append(p.Facts, "the event is not certain; the effect has appeared at some time since "+e.timeOf(e.Notes[span.First].At))
 	fetch := e.lastFetch(func(f Fetch) bool { return f.has(in.Place()) })
-	isRedelivered := fetch != nil && e.lastFetch(func(f Fetch) bool { return f.has(in.Place()) && f != *fetch }) != nil
+	isRedelivered := e.isRedelivered(in.Place())
 	i := span.Last
 	for i > span.First && (e.Notes[i].IsFinal || (isRedelivered && e.Notes[i].At.After(fetch.At))) {
 		i--

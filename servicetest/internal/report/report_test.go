@@ -219,6 +219,8 @@ func TestCommitThatMovesBack(t *testing.T) {
 	require.Equal(t, want, e.CommitOutOfOrder())
 	require.Equal(t, want, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(102)}).Cause)
 	require.Empty(t, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(103)}).Cause)
+	e.Fetches = []Fetch{{at(1000), "a", 0, 99, 102}, {at(5900), "a", 0, 99, 99}}
+	require.Empty(t, e.CommitOutOfOrder())
 }
 
 func TestLaterProblemHasItsStateAndLog(t *testing.T) {

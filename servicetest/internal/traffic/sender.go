@@ -35,7 +35,6 @@ type Sender struct {
 	sending func(verdict.Input)
 
 	next       int      // the number of the next input
-	latest     int32    // the partition of the latest input
 	variants   []string // the names of those that were sent
 	partitions int
 	keys       map[string]int32 // the partition of each key
@@ -107,19 +106,25 @@ func (s *Sender) SendOptional() int {
 // only the inputs without a result, because one of those may repeat an earlier input.
 func (s *Sender) SendToAllValid() { s.produce(s.validRound()...) }
 
-// SendBehind is like SendToAllValid, but first writes to the partition of the latest input. A client
-// that fetches only once in advance then gets the input behind that one.
-func (s *Sender) SendBehind() {
+// SendAhead sends the next input that has a result. sendBehind is like SendToAllValid, but does not
+// call Stored, and first writes to the partition of that input. A client that fetches only once in
+// advance then gets the input behind it.
+func (s *Sender) SendAhead() (sendBehind func()) {
+	s.SkipTo(true)
+	first := s.take()
 	var behind, others []verdict.Input
 	for _, in := range s.validRound() {
-		if in.Record.Partition == s.latest {
+		if in.Record.Partition == first.Record.Partition {
 			behind = append(behind, in)
 		} else {
 			others = append(others, in)
 		}
 	}
-	s.produce(behind...)
-	s.produce(others...)
+	s.produce(first)
+	return func() {
+		s.produce(behind...)
+		s.produce(others...)
+	}
 }
 
 func (s *Sender) validRound() []verdict.Input {
@@ -189,7 +194,6 @@ func (s *Sender) produce(inputs ...verdict.Input) {
 		p := in.Record.Partition
 		in.Record.Offset = max(s.ends[p], s.topic.EndOffset(p)) // in an outage, EndOffset does not move
 		s.ends[p] = in.Record.Offset + 1
-		s.latest = p
 		s.sending(in)
 		records = append(records, in.Record)
 	}

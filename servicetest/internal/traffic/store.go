@@ -1,6 +1,10 @@
 package traffic
 
 import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -9,12 +13,14 @@ import (
 type store struct {
 	stored         func(i int) (got, want int) // may be nil
 	reads, samples int
-	earliest       map[int]int // by input, the first event that can still cause an extra effect
+	began          time.Time
+	spent          time.Duration // on samples
+	earliest       map[int]int   // by input, the first event that can still cause an extra effect
 	extras         map[int]report.Span
 }
 
 func newStore(source Source) *store {
-	return &store{stored: source.Stored, earliest: map[int]int{}, extras: map[int]report.Span{}}
+	return &store{stored: source.Stored, began: faketime.RealNow(), earliest: map[int]int{}, extras: map[int]report.Span{}}
 }
 
 // read returns the number of an input's effects during an event, for the checker.
@@ -26,15 +32,20 @@ func (s *store) read(in *verdict.Input, event int) int {
 // sample reads the latest inputs at the end of an event. The checker does not get the
 // results, so a store may still merge its duplicates before the end.
 func (s *store) sample(inputs []*verdict.Input, event int) {
-	const maxAtOnce = 250
+	const timeShare = 25 // a slow store gets fewer samples
 	if s.stored == nil || event < 0 {
 		return
 	}
 	// The checker and the sender need at least three calls for an input. This adds at most a third.
-	n := min(len(inputs), maxAtOnce, (s.reads+2*len(s.earliest))/3-s.samples)
-	for _, in := range inputs[len(inputs)-n:] {
-		s.samples++
+	n := min(len(inputs), (s.reads+2*len(s.earliest))/3-s.samples)
+	for _, in := range slices.Backward(inputs[len(inputs)-n:]) {
+		if s.spent > faketime.RealSince(s.began)/timeShare {
+			return
+		}
+		start := faketime.RealNow()
 		s.query(in, event, event+1)
+		s.samples++
+		s.spent += faketime.RealSince(start)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -37,8 +38,7 @@ func TestOmittedInputIsNeverSentLater(t *testing.T) {
 	}, func(in verdict.Input) { sent = append(sent, fmt.Sprint(in.Number, "@", in.Record.Offset)) })
 	require.True(t, s.SkipTo(true))
 	s.Send(1)
-	s.SendBehind()
-	s.Send(1)
+	s.SendAhead()()
 	require.Equal(t, []string{"2@0", "3@1", "4@2"}, sent)
 }
 
@@ -196,6 +196,7 @@ func TestSamplesFindTheEventOfAnExtraEffect(t *testing.T) {
 		calls++
 		return effects, 1
 	}})
+	s.began = s.began.Add(-time.Hour)
 	var inputs []*verdict.Input
 	for i := range 30 {
 		inputs = append(inputs, &verdict.Input{Number: i, Effects: 1})
