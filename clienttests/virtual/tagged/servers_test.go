@@ -3,12 +3,14 @@
 package tagged
 
 import (
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -82,7 +84,20 @@ func TestPacingEndsWithoutAResponse(t *testing.T) {
 	require.Contains(t, k.Timeline(), `although the step "sleep" of process "a" has not returned`)
 }
 
+// wakePoller does what the runtime does at random to interrupt its network poller.
+func wakePoller(t *testing.T) {
+	for fd := range 100 {
+		if target, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", fd)); target == "anon_inode:[eventfd]" {
+			_, err := syscall.Write(fd, binary.NativeEndian.AppendUint64(nil, 1))
+			require.NoError(t, err)
+			return
+		}
+	}
+	t.Fatal("the runtime has no eventfd")
+}
+
 func TestTrafficExtendsThePacingOfAStep(t *testing.T) {
+	wakePoller(t)
 	server, k := startServer(t), fakekafka.Start(t)
 	require.NoError(t, idleProcess(k).Step("migrate", func() (err error) {
 		for began := faketime.RealNow(); err == nil && faketime.RealSince(began) < faketime.PaceLimit+time.Second; {

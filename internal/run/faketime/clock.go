@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/fakekafka/fakekafka/internal/run/faketime/watchdog"
 )
 
@@ -58,14 +60,23 @@ func init() {
 	clock.sockets.unpaced = map[string]Mark{}
 	clock.tick = time.AfterFunc(idleStep, tick) // the first timer also creates the poller
 	clock.repoll = time.AfterFunc(maxStep, func() {})
-	clock.poller = findPoller()
+	clock.poller = findDescriptor("eventpoll", 0)
+	removeWakeups()
 	clock.sockets.scan(true) // inherited sockets are not the test's
 	adaptTestFlags()
 }
 
-func findPoller() int {
+// removeWakeups removes the descriptor with which the runtime interrupts a blocking poll. Only such a
+// poll resets it, and on this clock the runtime has none. After one wakeup, awaitNetwork would
+// therefore never wait again, and a paced clock would run many times slower than real time.
+func removeWakeups() {
+	_ = unix.EpollCtl(clock.poller, unix.EPOLL_CTL_DEL, findDescriptor("eventfd", clock.poller), nil)
+}
+
+// findDescriptor returns the first descriptor of a kind from a number on, or -1.
+func findDescriptor(kind string, from int) int {
 	for _, fd := range watchdog.Numbers(descriptors) {
-		if target, _ := os.Readlink(descriptors + "/" + strconv.Itoa(fd)); target == "anon_inode:[eventpoll]" {
+		if target, _ := os.Readlink(descriptors + "/" + strconv.Itoa(fd)); fd >= from && target == "anon_inode:["+kind+"]" {
 			return fd
 		}
 	}
