@@ -52,24 +52,24 @@ var subtests = []subtest{{
 	name: "Trickle", play: trickle, role: baseline, cost: cost{2 * time.Second, 5},
 	rules: undisturbedRules, needs: []need{needsMembers},
 }, {
-	name: "ScaleOut", play: scaleOut, cost: cost{5 * time.Second, 4},
+	name: "ScaleOut", play: scaleOut, role: disturbance, cost: cost{5 * time.Second, 4},
 	rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
 	withCall: &subtest{play: rebalanceDuringCall, rules: heldCallRules},
 }, {
-	name: rollingRestartName, play: rollingRestart, cost: cost{5 * time.Second, 8},
+	name: rollingRestartName, play: rollingRestart, role: disturbance, cost: cost{5 * time.Second, 8},
 	rules: deploymentRules, needs: []need{needsMembers},
 	withCall: &subtest{play: stopDuringCall, rules: heldCallRules},
 }, {
-	name: "Zombie", play: zombie, cost: cost{4 * time.Second, 6},
+	name: "Zombie", play: zombie, role: disturbance, cost: cost{4 * time.Second, 6},
 	rules: incidentRules, needs: []need{needsMembers},
 }, {
-	name: "BrokerRestart", play: brokerRestart, cost: cost{12 * time.Second, 5},
+	name: "BrokerRestart", play: brokerRestart, role: disturbance, cost: cost{12 * time.Second, 5},
 	rules: incidentRules,
 }, {
-	name: "BrokenWrites", play: brokenWrites, cost: cost{5 * time.Second, 6},
+	name: "BrokenWrites", play: brokenWrites, role: disturbance, cost: cost{5 * time.Second, 6},
 	rules: uncertainWriteRules, needs: []need{needsWrites},
 }, {
-	name: "Faults", play: inWaves, runner: searchClusters, cost: cost{4 * time.Second, 2},
+	name: "Faults", play: inWaves, role: disturbance, runner: searchClusters, cost: cost{4 * time.Second, 2},
 	rules: incidentRules, // see also faultSearch.rulesOf
 }, {
 	name: "OddInput", play: oddInput, role: special, isStrict: true, cost: cost{time.Second, 12},
@@ -85,7 +85,7 @@ var subtests = []subtest{{
 	name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
 	rules: rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
 }, {
-	name: "LongOutage", play: longOutage, isStrict: true, cost: cost{longOutageTime + 5*time.Second, 5},
+	name: "LongOutage", play: longOutage, role: disturbance, isStrict: true, cost: cost{longOutageTime + 5*time.Second, 5},
 	rules: rules{duplicates: excused, restarts: afterError, timesStop: true},
 }, {
 	name: "Acks", runner: noCluster, role: baseline, isStrict: true,
