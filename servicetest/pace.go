@@ -18,6 +18,7 @@ type profile struct {
 	perRecord time.Duration // what each further input adds to latency
 
 	batch      int // the most inputs that a subtest sends at once, however slow the service is
+	stalledAt  int // the number of inputs at which the probe has stopped waiting, or 0
 	partitions int // that get input
 	instances  int // how many may run at once
 
@@ -35,7 +36,9 @@ func (p *profile) inputFor(d time.Duration, minimum, maximum int) int {
 	return min(max(int(d/max(p.perRecord, 1)), minimum), maximum)
 }
 
-func (p *profile) backlog() int { return p.inputFor(2*time.Second, minBacklog, 1200) }
+func (p *profile) backlog() int {
+	return p.inputFor(2*time.Second, max(minBacklog, p.stalledAt), 1200)
+}
 
 // round returns how long an input for each partition takes.
 func (p *profile) round() time.Duration { return p.latency + time.Duration(p.batch/2)*p.perRecord }

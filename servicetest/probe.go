@@ -164,6 +164,7 @@ func (p *profile) measurePace(b *testbed) bool {
 		b.input.Send(n - 1)
 		began := time.Now()
 		if !p.awaitBriefly(b, n) {
+			p.stalledAt = n
 			p.perRecord = cmp.Or(p.perRecord, min(p.startup, time.Second))
 			return false
 		}

@@ -99,3 +99,8 @@ func TestDeadlineAsksForMoreTime(t *testing.T) {
 	s := &suite{realStart: faketime.RealNow().Add(-time.Hour), runs: tally{done: 10, left: 30}, profile: profile{instances: 1}}
 	require.Regexp(t, `^10 runs done and 30 left after 1h0m\d+s; try go test -timeout 3h.*\n.*may take about 4h`, s.explainDeadline())
 }
+
+func TestBacklogRepeatsTheInputThatStalledTheProbe(t *testing.T) {
+	p := profile{perRecord: 90 * time.Millisecond, stalledAt: 32}
+	require.GreaterOrEqual(t, p.backlog(), 32)
+}
