@@ -74,7 +74,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	o := outcome{problems: b.noted, skipped: res.Skipped, log: res.Log, runs: tally{done: 1}}
 	failure := res.Failure
 	switch {
-	case b.wasInterrupted: // the user's cleanups may expect a complete run
+	case b.wasSkipped && b.wasInterrupted: // the user's cleanups may expect a complete run
 		failure, res.Later = nil, nil
 	case b.wasSkipped && !res.FailedByUser: // the close of the cluster has caused it
 		failure = nil
@@ -121,6 +121,9 @@ func problemOf(m *capture.Message, circumstances *report.Problem) *report.Proble
 	if failure, ok := m.Symptom.Detail.(*core.ProcessFailure); ok {
 		p.Headline = fmt.Sprintf("fakekafka: process %q: %s", failure.Name, failure.Summary)
 		p.ShortenMessage(failure.Panic)
+		if !strings.Contains(failure.Summary, failure.Panic) { // the summary has shortened it
+			p.Message = slices.Insert(p.Message, 0, failure.Panic)
+		}
 		if failure.Panic != "" { // all panics of a child have the same exit status
 			p.Signature = (&capture.Message{Text: failure.Panic}).Signature()
 		}

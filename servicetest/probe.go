@@ -52,7 +52,8 @@ func (s *suite) probe() bool {
 		hasOmitted = b.input.Next() > int(b.checker.Mark())
 		if len(b.contract.DeadLetters) > 0 && !hasOmitted {
 			b.timeouts = p.extend(b.timeouts)
-			sendInvalid(b, p.backlog())
+			b.input.Send(p.backlog() - b.input.Next())
+			awaitLetters(b)
 		} else if stalled { // a subtest reports that, after the full wait
 			b.interrupt("the service has stalled")
 		}
@@ -83,8 +84,8 @@ func (s *suite) probe() bool {
 	return true
 }
 
-// probeInvalid calls sendInvalid on a new cluster. On the first one, an input that the probe has
-// omitted would follow later inputs of its key.
+// probeInvalid sends the input of Backlog on a new cluster. On the first one, an input that the probe
+// has omitted would follow later inputs of its key.
 func (s *suite) probeInvalid(probe subtest) {
 	s.t.Helper()
 	probe.rules.endsWithCrash = true // the first cluster has checked the stop
@@ -94,7 +95,7 @@ func (s *suite) probeInvalid(probe subtest) {
 		b.input.Send(b.profile.backlog())
 		b.event("one instance had started, and nothing was disturbed")
 		b.start("a")
-		sendInvalid(b, b.profile.backlog())
+		awaitLetters(b)
 	}
 	s.print(s.t, probe, s.onCluster(s.ctx, s.t, probe, false))
 }
@@ -181,9 +182,8 @@ func (p *profile) measurePace(b *testbed) bool {
 	return true
 }
 
-// sendInvalid sends the rest of the first n inputs, to show which of them the service parks.
-func sendInvalid(b *testbed, n int) {
-	b.input.Send(n - b.input.Next())
+// awaitLetters waits until it is clear which of the inputs so far the service parks.
+func awaitLetters(b *testbed) {
 	b.awaitResults()
 	if slices.ContainsFunc(b.checker.Inputs(), func(in *verdict.Input) bool { return !in.HasResult() }) {
 		b.awaitDone() // only its commit shows that an input will get no dead letter

@@ -3,13 +3,16 @@ package servicetest
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/search/capture"
 )
 
 func TestInvalidService(t *testing.T) {
@@ -103,4 +106,28 @@ func TestDeadlineAsksForMoreTime(t *testing.T) {
 func TestBacklogRepeatsTheInputThatStalledTheProbe(t *testing.T) {
 	p := profile{perRecord: 90 * time.Millisecond, stalledAt: 32}
 	require.GreaterOrEqual(t, p.backlog(), 32)
+}
+
+func TestInterruptionKeepsAnEarlierFailure(t *testing.T) {
+	s, err := newSuite(t, Service{
+		Options: []fakekafka.Option{fakekafka.Topic("in", 1)},
+		Start:   func(testing.TB, *fakekafka.Cluster, string) *fakekafka.App { return nil },
+		Group:   "g", In: "in", Input: func(int) fakekafka.Record { return fakekafka.V("") },
+		Stored: func(testing.TB, *fakekafka.Cluster, int) (int, int) { return 0, 1 },
+	})
+	require.NoError(t, err)
+	defer s.cancel()
+	o := s.onCluster(s.ctx, t, subtest{play: func(b *testbed) {
+		b.t.Error("boom")
+		b.interrupt("the service has stalled")
+	}}, false)
+	require.Len(t, o.problems, 1)
+	require.Contains(t, o.problems[0].Headline, "boom")
+}
+
+func TestLongPanicStaysInTheMessage(t *testing.T) {
+	line := "panic: " + strings.Repeat("x", 500)
+	m := capture.Message{Text: "exit status 2\nold line\n" + line + "\nmain.main()"}
+	m.Symptom.Detail = &core.ProcessFailure{Name: "a", Summary: line[:400], Panic: line}
+	require.Equal(t, []string{line, "main.main()"}, problemOf(&m, nil).Message)
 }
