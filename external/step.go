@@ -19,6 +19,7 @@ func (e *callError) Unwrap() error { return e.error }
 func step(ctx context.Context, p *fakekafka.Process, name string, call core.Call, fn func() error) (injected bool, err error) {
 	begin, result, done := make(chan struct{}), make(chan error, 1), make(chan error, 1)
 	defer close(result) // in case fn panics
+	call.IsAbandoned = func() bool { return ctx.Err() != nil }
 	go func() {
 		done <- core.Step(p, name, call, func() error {
 			var err error

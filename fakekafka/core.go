@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
@@ -124,3 +125,11 @@ func (t clusterTest) ProduceInTransaction(topic string, record any, commit bool)
 }
 
 func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }
+
+func (clusterTest) Resources(incarnation any) (label goroutines.Label, connections int) {
+	p := incarnation.(*Process)
+	if !p.in.HasChild() {
+		label = p.in.Label
+	}
+	return label, p.link.OpenConnections() + p.link.IdledOut()
+}

@@ -12,7 +12,7 @@ type Call struct {
 	HTTP    bool   // the caller turns [ErrUnavailable] into a response
 	// Withheld, if not nil, is set before a fault holds or fails the call ahead of its effect.
 	Withheld *atomic.Bool
-	// IsAbandoned, if not nil, reports whether the caller has closed the connection of the call.
+	// IsAbandoned, if not nil, reports whether the context or the connection of the call has ended.
 	IsAbandoned func() bool
 }
 

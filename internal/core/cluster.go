@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
@@ -82,6 +83,9 @@ type Test interface {
 	ProduceInTransaction(topic string, record any, commit bool) error
 	// Link returns what connects a *fakekafka.Process to the brokers.
 	Link(incarnation any) Link
+	// Resources returns the label of the goroutines of a *fakekafka.Process, or zero for a child. It also
+	// counts its connections to the brokers, including those that it has left for the brokers to close.
+	Resources(incarnation any) (label goroutines.Label, connections int)
 }
 
 // Link has the methods of process.Link for an instance that the test stops and starts itself.

@@ -135,6 +135,9 @@ func (l *Link) connected() bool {
 	return slices.ContainsFunc(l.reg.Servers.Connections(), func(c *transport.Conn) bool { return c.Owner == l.owner })
 }
 
+// IdledOut counts the connections that the brokers have closed because they were idle.
+func (l *Link) IdledOut() int { return int(l.owner.IdledOut.Load()) }
+
 // OpenConnections counts the incarnation's connections that its clients have not closed.
 func (l *Link) OpenConnections() (n int) {
 	for _, c := range l.reg.Servers.Connections() {

@@ -33,6 +33,9 @@ func (n *Server) closeIdle(idle time.Duration, run chan struct{}) {
 	}
 	n.mu.Unlock()
 	for _, c := range expired {
+		if c.Owner != nil {
+			c.Owner.IdledOut.Add(1)
+		}
 		c.Close(fmt.Sprintf("idle for %s (connections.max.idle.ms)", idle))
 	}
 }

@@ -18,6 +18,8 @@ type Owner struct {
 	Connected atomic.Bool
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool
+	// IdledOut counts the connections that the brokers have closed after connections.max.idle.ms.
+	IdledOut atomic.Int64
 	// ToldToStop reports whether the test is stopping or restarting the process. It does not block.
 	ToldToStop func() bool
 	// Crashed reports whether a crash has begun. A child is killed before CutOff is set.

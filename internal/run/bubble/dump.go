@@ -10,9 +10,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// maxDump limits the size of a dump of all goroutines.
-const maxDump = 256 << 20
-
 // ID identifies a bubble. It is zero outside of one.
 type ID uint64
 
@@ -46,23 +43,14 @@ func parseGoroutine(text string) (g goroutine, ok bool) {
 }
 
 // dump returns all other goroutines in order of ID, or nil if there are too many. It stops the world.
-func dump() []goroutine {
-	for size := min(runtime.NumGoroutine()*(4<<10), maxDump); size <= maxDump; size *= 2 {
-		buf := make([]byte, size)
-		n := runtime.Stack(buf, true)
-		if n == size {
-			continue
+func dump() (all []goroutine) {
+	for _, text := range goroutines.Dump() {
+		if g, ok := parseGoroutine(text); ok {
+			all = append(all, g)
 		}
-		var all []goroutine
-		for _, text := range strings.Split(string(buf[:n]), "\n\n")[1:] {
-			if g, ok := parseGoroutine(text); ok {
-				all = append(all, g)
-			}
-		}
-		sorted.Func(all, func(a, b goroutine) int { return int(a.id - b.id) })
-		return all
 	}
-	return nil
+	sorted.Func(all, func(a, b goroutine) int { return int(a.id - b.id) })
+	return all
 }
 
 // wait classifies the state of a goroutine.

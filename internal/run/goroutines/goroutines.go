@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"path"
 	"runtime"
-	"runtime/pprof"
-	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -25,19 +23,11 @@ type Place struct {
 // Places returns the places of each label, starting with those at which a healthy program rarely stays.
 // It takes a profile of all goroutines, which briefly stops the program.
 func Places() map[Label][]Place {
-	var profile strings.Builder
-	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder returns no error
 	all := map[Label][]Place{}
-	// Only a profile shows labels. A line "COUNT @ PC PC ..." precedes the line with its labels.
-	var previous string
-	for line := range strings.Lines(profile.String()) {
-		_, value, hasLabel := strings.Cut(line, `"`+labelKey+`":"`)
-		var label Label
-		if hasLabel {
-			_, _ = fmt.Sscanf(value, "%d", &label)
-			all[label] = addStack(all[label], previous)
+	for label, groups := range profile() {
+		for _, g := range groups {
+			all[label] = addGroup(all[label], g)
 		}
-		previous = line
 	}
 	for _, places := range all {
 		sorted.Func(places, func(a, b Place) int {
@@ -47,19 +37,13 @@ func Places() map[Label][]Place {
 	return all
 }
 
-// addStack adds a line of a profile, unless its goroutines run none of the user's code.
-func addStack(places []Place, line string) []Place {
-	count, addresses, _ := strings.Cut(line, " @ ")
-	var stack []uintptr
-	for address := range strings.FieldsSeq(addresses) {
-		pc, _ := strconv.ParseUint(address, 0, 64)
-		stack = append(stack, uintptr(pc))
-	}
-	p, ok := placeOf(stack)
+// addGroup adds goroutines, unless they run none of the user's code.
+func addGroup(places []Place, g group) []Place {
+	p, ok := placeOf(g.stack)
 	if !ok {
 		return places
 	}
-	p.Count, _ = strconv.Atoi(count)
+	p.Count = g.count
 	for i, other := range places {
 		if other.Site == p.Site && other.Function == p.Function && other.Call == p.Call {
 			places[i].Count += p.Count
