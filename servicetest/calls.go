@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -22,11 +23,13 @@ const (
 	otherCalls
 )
 
-// calls sees the calls of the instances to other systems, and can hold one. A search does not use it.
+// calls sees the calls of the instances to other systems, and can delay or fail them. A search does not use it.
 type calls struct {
 	mu    sync.Mutex
 	kinds callKinds
 	hold  *callHold // the latest one, or nil
+	// impairment returns the delay of a call, and the error that then replaces it. It may be nil.
+	impairment func(core.Call) (time.Duration, error)
 }
 
 // A callHold blocks one call before its effect.
@@ -34,7 +37,8 @@ type callHold struct {
 	instance       string
 	skips          int // the number of names that it lets pass
 	skipped        map[string]bool
-	name           string // of the call; valid once held is closed
+	name           string      // of the call; valid once held is closed
+	isAbandoned    func() bool // likewise; may be nil
 	limit          time.Duration
 	release        func()
 	held, released chan struct{}
@@ -42,16 +46,21 @@ type callHold struct {
 
 func (h *callHold) isHeld() bool { return concurrent.Closed(h.held) }
 
+// isOver reports whether the caller of a held call has stopped waiting.
+func (h *callHold) isOver() bool {
+	return concurrent.Closed(h.released) || (h.isAbandoned != nil && h.isAbandoned())
+}
+
 func (c *calls) seen() callKinds {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.kinds
 }
 
-func (c *calls) isHolding() bool {
+func (c *calls) isDelaying() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.hold != nil && c.hold.isHeld() && !concurrent.Closed(c.hold.released)
+	return c.impairment != nil || (c.hold != nil && c.hold.isHeld() && !concurrent.Closed(c.hold.released))
 }
 
 // holdNext holds a call of an instance until its release, for at most limit. With a skips of 0, that is
@@ -68,23 +77,51 @@ func (c *calls) holdNext(instance string, skips int, limit time.Duration) *callH
 	return h
 }
 
+// impair applies fn to the calls of all instances, until the call of end.
+func (c *calls) impair(fn func(core.Call) (time.Duration, error)) (end func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.impairment = fn
+	return func() { c.impair(nil) }
+}
+
+func (c *calls) impairmentOf(call core.Call) (time.Duration, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.impairment == nil {
+		return 0, nil
+	}
+	return c.impairment(call)
+}
+
+func callError(hasStatus bool) error {
+	if hasStatus {
+		return core.ErrUnavailable
+	}
+	return &net.OpError{Op: "dial", Net: "tcp", Err: fmt.Errorf("%w (injected by servicetest)", syscall.ECONNREFUSED)}
+}
+
 // before implements core.Harness.BeforeStep.
 func (c *calls) before(process core.Process, name string, call core.Call) error {
 	if strings.HasPrefix(name, schemas.StepPrefix) { // the schema registry stores no result
 		return nil
 	}
 	p := process.(*fakekafka.Process)
-	h := c.note(p.Name(), name, call)
-	if h == nil {
-		return nil
+	delay, err := c.impairmentOf(call)
+	var released chan struct{}
+	if h := c.note(p.Name(), name, call); h != nil {
+		defer h.release()
+		delay, released = h.limit, h.released // the test may be blocked by a lock that the caller has
+	}
+	if delay == 0 {
+		return err
 	}
 	if call.Withheld != nil {
 		call.Withheld.Store(true)
 	}
-	defer h.release()
 	select {
-	case <-time.After(h.limit): // the test may be blocked by a lock that the caller has
-	case <-h.released:
+	case <-time.After(delay):
+	case <-released:
 	case <-p.Context().Done():
 	}
 	if p.Context().Err() != nil { // a real process would be gone
@@ -93,7 +130,7 @@ func (c *calls) before(process core.Process, name string, call core.Call) error 
 	if call.IsAbandoned != nil && call.IsAbandoned() { // a late effect would hide that the service has dropped it
 		return net.ErrClosed
 	}
-	return nil
+	return err
 }
 
 // note records a call, and returns the hold that it must wait for, or nil.
@@ -113,7 +150,7 @@ func (c *calls) note(instance, name string, call core.Call) *callHold {
 		h.skipped[name] = true
 		return nil
 	}
-	h.name = name
+	h.name, h.isAbandoned = name, call.IsAbandoned
 	close(h.held)
 	return h
 }

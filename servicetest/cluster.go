@@ -25,6 +25,7 @@ func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
 	harness := core.Set(func(o *core.Options) {
 		o.NoProcessErrors = r.restarts == noRestart
 		o.Harness = &core.Harness{ChildPanicsFail: r.restarts == noRestart || r.childPanicsFail}
+		o.Harness.AcceptsErrors.Store(r.restarts != noRestart)
 	})
 	return slices.Concat(s.service.Options, []fakekafka.Option{fakekafka.WaitLimit(limit), harness}, more)
 }
@@ -59,6 +60,10 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	res := capture.Run(config, func(t *capture.T) {
 		k := fakekafka.Start(t, s.options(sub.rules, core.Option(func(o *core.Options) (err error) {
 			o.Harness.WrapContext, o.Harness.BeforeStep = b.checks.wrap, b.calls.before
+			if sub.isChurn {
+				o.Broker.Seed = s.seed   // the IDs of the members decide their partitions
+				o.NoProcessErrors = true // setRules turns it on and off
+			}
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
 			}

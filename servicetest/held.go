@@ -1,11 +1,8 @@
 package servicetest
 
 import (
-	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
@@ -42,7 +39,9 @@ func (b *testbed) holdCall(round int, d time.Duration) *callHold {
 		}
 		return nil
 	}
-	b.event("the call %.100q of instance \"a\" was held, with more input waiting", hold.name)
+	if len(b.past) == 0 { // a round of Churn remains the event
+		b.event("the call %.100q of instance \"a\" was held, with more input waiting", hold.name)
+	}
 	sendBehind()
 	b.linger(fetchTime, never)
 	return hold
@@ -65,8 +64,6 @@ func stopDuringCall(b *testbed) {
 }
 
 func rebalanceDuringCall(b *testbed) {
-	const heartbeat = 6 * time.Second // it exceeds the default intervals of both protocols
-	limit := b.profile.startup + heartbeat
 	b.startWorking("a")
 	b.disturb()
 	for round := range b.profile.heldRounds(2) {
@@ -75,22 +72,14 @@ func rebalanceDuringCall(b *testbed) {
 			b.apps["b"].Process().Expire() // a static member would keep its partitions
 			b.settle("a")
 		}
-		hold := b.holdCall(round, limit)
+		hold := b.holdCall(round, b.profile.startup+heartbeatTime)
 		if hold == nil {
 			return
 		}
 		b.event(`instance "b" had joined during the call %.100q of "a", with more input waiting`, hold.name)
-		since := b.k.Now()
-		isNews := func(e fakekafka.Event) bool { return !e.At.Before(since) && showsRebalance(e) }
-		b.restart("b")
-		b.linger(limit, func() bool { return slices.ContainsFunc(b.g.History(), isNews) })
+		b.startPeer()
 		b.linger(reactionTime, never)
 		hold.release()
 		b.settle("a", "b")
 	}
-}
-
-// showsRebalance reports whether an event tells instance "a" of a rebalance.
-func showsRebalance(e fakekafka.Event) bool {
-	return e.ClientID == "a" && (e.Kind == groups.EventToldToRebalance || e.Kind == groups.EventToldToRevoke || e.Kind == groups.EventRejoined)
 }

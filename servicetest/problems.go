@@ -34,8 +34,12 @@ func (b *testbed) event(format string, args ...any) {
 
 // beginEvent is like event, but does not read the store. The work in progress could end meanwhile.
 func (b *testbed) beginEvent(format string, args ...any) {
-	b.ignored = nil
-	b.observer.Note(report.Note{At: b.k.Now(), Text: fmt.Sprintf(format, args...)})
+	b.note(report.Note{Text: fmt.Sprintf(format, args...)})
+}
+
+func (b *testbed) note(n report.Note) {
+	b.ignored, n.At = nil, b.k.Now()
+	b.observer.Note(n)
 }
 
 // endEvent looks for the extra effects of the current event. In a search, the event is the fault.
@@ -58,7 +62,7 @@ func (b *testbed) evidence() *report.Evidence {
 // check reports the findings of the checker.
 func (b *testbed) check(findings []verdict.Finding) {
 	for _, f := range findings {
-		switch severity := b.rules.severityOf(f.Kind, &b.service); {
+		switch severity := b.severityOf(f); {
 		case severity == failing && !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
 		case severity == risky && b.risk == nil:
@@ -69,6 +73,15 @@ func (b *testbed) check(findings []verdict.Finding) {
 			b.ignored = b.evidence().Describe(f)
 		}
 	}
+}
+
+// severityOf also applies the rules under which the input was sent, because a finding can come late.
+func (b *testbed) severityOf(f verdict.Finding) severity {
+	s := b.rules.severityOf(f.Kind, &b.service)
+	if i := slices.IndexFunc(b.past, func(p pastRules) bool { return f.Input != nil && f.Input.Number < p.end }); i >= 0 {
+		return min(s, b.past[i].severityOf(f.Kind, &b.service))
+	}
+	return s
 }
 
 func (b *testbed) hasNoted(kind verdict.Kind) bool {
@@ -95,7 +108,7 @@ func (b *testbed) conclude(p *report.Problem) {
 // explain adds the event, the timeline, and the state and the log of the instance to a problem.
 func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 	b.evidence().Explain(p, about)
-	p.Whole, p.Log = b.k.Timeline(), lastLines(b.t.Tail(p.Instance))
+	p.Whole, p.Log = b.evidence().Rounds()+b.k.Timeline(), lastLines(b.t.Tail(p.Instance))
 	if p.State == nil {
 		w := diagnose.Wait{For: diagnose.Nothing, Group: b.service.Group, Process: p.Instance, Unfinished: true}
 		_, _, state := b.diagnose(w).Explain(w)

@@ -1,8 +1,11 @@
 package servicetest
 
-import "github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+import (
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
 
-// rules say what a run accepts. They do not change during the run. The zero value accepts the least,
+// rules say what a run accepts. Only a round of Churn changes them. The zero value accepts the least,
 // and no rule accepts a missing result.
 type rules struct {
 	duplicates      duplicateRule
@@ -14,6 +17,7 @@ type rules struct {
 	ignoresOrder        bool
 	ignoresCommits      bool // the run may end with missing ones
 	ignoresRemovals     bool // the results are not checked again after the last stop
+	allowsExpiry        bool // they are checked again only for duplicates, because a store may expire them
 	requiresEarlyInput  bool // see verdict.Contract
 
 	waitsLong     bool // all waits have the long limit, because instances restart without a disturbance
@@ -54,6 +58,25 @@ var (
 	}
 )
 
+// rulesOfRound returns the rules of the subtests that have the condition and the event of a round.
+// Unlike those, each incident lets an instance end, and requires the commits of the input after it.
+func rulesOfRound(round plan.Round) rules {
+	r := incidentRules
+	switch {
+	case round.IsSteady():
+		return undisturbedRules
+	case round.Event == plan.Quiet: // the brokers close idle connections
+		return deploymentRules
+	case round.HoldsCall():
+		r = heldCallRules
+	case round.Condition.IsFailure(), round.Event == plan.Outage:
+		r = uncertainWriteRules
+	}
+	r.restarts, r.ignoresCommits = afterAnyEnd, false
+	r.ignoresOrder = round.Event == plan.Election // the former leader rejects writes
+	return r
+}
+
 // A severity is what a finding means for its run.
 type severity int
 
@@ -71,7 +94,7 @@ func (r rules) severityOf(kind verdict.Kind, s *Service) severity {
 	case verdict.Duplicate:
 		return r.duplicates.severity(s)
 	}
-	if r.ignoresWrongResults {
+	if r.ignoresWrongResults || (r.ignoresOrder && kind == verdict.Reordered) {
 		return harmless
 	}
 	return failing

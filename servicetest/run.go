@@ -1,10 +1,11 @@
 package servicetest
 
 import (
-	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Run tests a service in these subtests, each on its own cluster:
@@ -31,6 +32,12 @@ import (
 //	CleanStop       it must repeat nothing after a clean stop
 //	LongOutage      it must outlast an outage of 50 seconds, and stop within 30 seconds during it
 //	Acks            it must write with acks=all
+//
+// With Churn, one instance lives through rounds that each combine input, slow or failing requests, and
+// an event such as a rebalance:
+//
+//	Churn           about a dozen rounds; commits must also advance under steady input
+//	LongChurn       all combinations, incidents that take minutes, and leaks; it needs -tags faketime
 //
 // Run first sends a few records to measure the service's pace. If the first of them gets no correct
 // result, Run reports that and skips the subtests. If a result is missing or wrong without any
@@ -60,10 +67,8 @@ func Run(t *testing.T, service Service) {
 		s.summarize()
 		return
 	}
-	if s.profile.instances > 2 { // the subtest that mostly waits must not wait for its turn too
-		if i := slices.IndexFunc(subtests, func(sub subtest) bool { return sub.cost.fixed > longOutageTime }); i >= 0 {
-			subtests = slices.Concat(subtests[i:i+1], subtests[:i], subtests[i+1:])
-		}
+	if s.profile.instances > 2 { // the subtests that mostly wait must not wait for their turn too
+		sorted.Stable(subtests, func(a, b subtest) int { return int(b.cost.fixed/longOutageTime - a.cost.fixed/longOutageTime) })
 	}
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, (s.profile.instances+1)/2) // a subtest has up to two instances

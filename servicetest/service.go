@@ -83,8 +83,13 @@ type Service struct {
 	// fails an Ordered that has compared nothing.
 	Strict bool
 
+	// Churn adds the subtests Churn and LongChurn, in which one instance lives through many random
+	// incidents; see [Run]. Their seed is fixed, unless Options has [fakekafka.Seed].
+	Churn bool
+
 	// Skip names subtests to leave out, so that the test's code shows each accepted risk. If it
-	// names RollingRestart, an instance may also fail at the stop that ends another subtest.
+	// names RollingRestart, an instance may also fail at the stop that ends another subtest. Churn
+	// and LongChurn omit the incidents of the subtests that it names.
 	Skip []string
 }
 
@@ -159,6 +164,9 @@ func (s *Service) deadLetters() []string {
 	topics, _ := promise.DeadLetterTopics(s.DeadLetter) // validate returns the error
 	return topics
 }
+
+// writes reports whether the service writes outputs or dead letters.
+func (s *Service) writes(known knowledge) bool { return s.Out != "" || len(known.invalid) > 0 }
 
 func (s *Service) repeatsAKey() bool {
 	seen := map[string]bool{}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 )
 
@@ -18,6 +19,7 @@ type subtest struct {
 	needs       []need
 	cost        cost // of one run
 	isStrict    bool
+	isChurn     bool
 	kafkaGoHint string // for a failure without a cause
 	// withCall is a second run, for Strict and a service that calls another system. It may be nil.
 	withCall *subtest
@@ -89,6 +91,12 @@ var subtests = []subtest{{
 	rules: rules{duplicates: excused, restarts: afterError, timesStop: true},
 }, {
 	name: "Acks", runner: noCluster, role: baseline, isStrict: true,
+}, {
+	name: "Churn", play: shortChurn, role: disturbance, isChurn: true, cost: cost{time.Minute, 30},
+	rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true}, // see also rulesOfRound
+}, {
+	name: "LongChurn", play: longChurn, role: disturbance, isChurn: true, needs: []need{needsVirtualTime},
+	rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true, allowsExpiry: true},
 }}
 
 const rollingRestartName = "RollingRestart"
@@ -111,10 +119,17 @@ func needsTwoPartitions(s *suite) string {
 }
 
 func needsWrites(s *suite) string {
-	if s.service.Out != "" || len(s.known.invalid) > 0 {
+	if s.service.writes(s.known) {
 		return ""
 	}
 	return "the service writes to no topic"
+}
+
+func needsVirtualTime(*suite) string {
+	if faketime.Enabled {
+		return ""
+	}
+	return "it needs virtual time, which works with k.Go on Linux: CGO_ENABLED=0 go test -tags faketime"
 }
 
 // whySkipped returns why a subtest does not run, or "".
@@ -137,10 +152,12 @@ func subtestNames() (names []string) {
 	return names
 }
 
-// subtests returns those that apply with the service's setting of Strict. It includes the skipped
-// ones.
+// subtests returns those that apply with the service's settings of Strict and Churn. It includes the
+// skipped ones.
 func (s *Service) subtests() []subtest {
-	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool { return sub.isStrict && !s.Strict })
+	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool {
+		return (sub.isStrict && !s.Strict) || (sub.isChurn && !s.Churn)
+	})
 }
 
 // holdsCalls reports whether a subtest has its second run.

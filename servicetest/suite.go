@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,7 @@ import (
 type suite struct {
 	t         *testing.T
 	service   Service
+	seed      uint64 // of Churn
 	began     faketime.Mark
 	realStart time.Time
 
@@ -59,7 +61,7 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 		short = o.WaitLimit
 	}
 	s := &suite{
-		t: t, service: service, began: faketime.NewMark(), realStart: faketime.RealNow(),
+		t: t, service: service, seed: cmp.Or(o.Broker.Seed, 1), began: faketime.NewMark(), realStart: faketime.RealNow(),
 		// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
 		timeouts:         wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)},
 		stopLimit:        max(defaultStopLimit, short),

@@ -37,8 +37,11 @@ type testbed struct {
 	isStopped  map[string]bool // the instances that must stay down
 	checks     checks
 	calls      calls
-	maxMembers int  // that the group has had
-	window     int  // waits send more input while fewer than this many results are missing
+	maxMembers int           // that the group has had
+	window     int           // waits send more input while fewer than this many results are missing
+	gap        time.Duration // the least time between two such sends
+	sentAt     time.Time
+	past       []pastRules
 	isSettling bool // it is waiting for a stable group
 }
 
@@ -48,6 +51,7 @@ type conditions struct {
 	rules     rules
 	profile   profile
 	known     knowledge
+	seed      uint64
 	timeouts  wait.Timeouts
 	stopLimit time.Duration     // in an outage
 	ctx       context.Context   // its cancellation skips the run, and its deadline fails it
@@ -56,7 +60,7 @@ type conditions struct {
 
 func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testbed {
 	c := conditions{
-		service: s.service, rules: r, profile: s.profile, known: known,
+		service: s.service, rules: r, profile: s.profile, known: known, seed: s.seed,
 		timeouts: s.timeouts, stopLimit: s.stopLimit, ctx: ctx,
 	}
 	if r.waitsLong {
@@ -108,6 +112,18 @@ func (b *testbed) setUp() {
 	if len(b.faults) > 0 {
 		b.disturb()
 	}
+}
+
+// pastRules still apply to the inputs with a number below end.
+type pastRules struct {
+	rules
+	end int
+}
+
+// setRules changes the rules for the instances, and for the inputs that follow.
+func (b *testbed) setRules(r rules) {
+	b.past, b.rules = append(b.past, pastRules{b.rules, b.input.Next()}), r
+	core.Of(b.k).Options.Harness.AcceptsErrors.Store(r.restarts != noRestart)
 }
 
 // disturb tells the checker that the service has a reason to repeat or park input from now on.
@@ -187,7 +203,7 @@ func (b *testbed) sendOne() {
 // long as on a distant cluster, so that even a fast service always has work in progress.
 func (b *testbed) underTraffic(event func()) {
 	defer b.delayWork(2 * wait.PollInterval)()
-	b.window = b.profile.inputFor(time.Second, 4, 24)
+	b.window = b.profile.window()
 	b.disturb()
 	event()
 	b.window = 0
@@ -208,12 +224,7 @@ func (b *testbed) pileUp() {
 
 // delayWork delays each write and commit that arrives before the call of end.
 func (b *testbed) delayWork(d time.Duration) (end func()) {
-	delay := func(*fakekafka.Call) { time.Sleep(d) } // Delay would fill the timeline
-	writes, commits := b.k.On(fakekafka.Produce).Optional().Before(delay), b.k.On(fakekafka.OffsetCommit).Optional().Before(delay)
-	return func() {
-		writes.Remove()
-		commits.Remove()
-	}
+	return b.delay(d, fakekafka.Produce, fakekafka.OffsetCommit)
 }
 
 // finish gives the verdict. It stops the instances, because a shutdown can write too.
@@ -227,10 +238,12 @@ func (b *testbed) finish() {
 		core.Of(b.k).Options.Harness.AcceptsErrors.Store(true)
 	}
 	b.endEvent()
-	b.observer.Note(report.Note{At: b.k.Now(), Text: "the instances were stopped at the end", IsFinal: true})
+	b.note(report.Note{Text: "the instances were stopped at the end", IsFinal: true})
 	b.end(sorted.Keys(b.apps)...)
 	if !b.rules.ignoresRemovals {
 		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
+	}
+	if !b.rules.ignoresRemovals && !b.rules.allowsExpiry {
 		b.check(b.checker.Close())
 	}
 	if len(b.noted) > 0 {

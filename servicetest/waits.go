@@ -32,11 +32,12 @@ func (b *testbed) step() {
 		}
 	}
 	unstored, blocks := b.checker.Unstored()
-	if b.calls.isHolding() { // Stored may need a lock that the caller has
+	if b.calls.isDelaying() { // Stored may need a lock that the caller has
 		unstored = nil
 	}
 	b.check(b.checker.Observe(b.observer.Read(unstored, blocks)))
-	if b.window > 0 {
+	if b.window > 0 && time.Since(b.sentAt) >= b.gap {
+		b.sentAt = time.Now()
 		b.input.Send(min(2, b.window-b.unhandled()))
 	}
 }
@@ -152,8 +153,17 @@ func (b *testbed) awaitDone() { b.await(b.doneSoFar()) }
 
 // linger steps until done returns true, for at most d. It returns the last result of done.
 func (b *testbed) linger(d time.Duration, done func() bool) bool {
+	return b.stepEvery(wait.PollInterval, d, done)
+}
+
+// rest is linger for a wait of minutes, in which little happens.
+func (b *testbed) rest(d time.Duration, done func() bool) bool {
+	return b.stepEvery(time.Second, d, done)
+}
+
+func (b *testbed) stepEvery(interval, d time.Duration, done func() bool) bool {
 	for end := time.Now().Add(d); time.Now().Before(end) && !done(); b.step() {
-		time.Sleep(wait.PollInterval)
+		time.Sleep(interval)
 	}
 	return done()
 }

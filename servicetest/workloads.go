@@ -3,11 +3,9 @@ package servicetest
 import (
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -137,13 +135,10 @@ func zombie(b *testbed) {
 	b.underTraffic(func() {
 		b.pileUp()
 		b.beginEvent("instance %q was paused with work in progress until its session expired, and was then resumed", name)
-		paused := b.apps[name].Process()
-		_ = b.g.Member(name).Pause()
-		b.linger(time.Second/4, never) // its next write and commit are now held
-		paused.Expire()
+		resume := b.expire(name)
 		// The other instance need not finish the takeover, because the zombie may hold a lock.
 		b.linger(b.timeouts.Short, b.doneSoFar())
-		core.Of(b.k).Embedded().Faults.LiftPauses() // Resume would fail if a restart has ended the pause
+		resume()
 		b.settle("a", "b")
 	})
 }
@@ -169,13 +164,7 @@ func outage(b *testbed, length time.Duration, during func(busy string)) {
 		b.window += b.unhandled() // so that input also arrives during the outage
 		fetches.Remove()
 		b.beginEvent("all brokers refused connections for %s", length)
-		var brokers sync.WaitGroup
-		b.t.Cleanup(brokers.Wait)
-		for _, broker := range core.Of(b.k).Brokers() {
-			brokers.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(length) })
-		}
-		during(busy)
-		b.meanwhile(brokers.Wait)
+		b.restartBrokers(length, func() { during(busy) })
 	})
 	if b.profile.joins {
 		b.settle(names...)

@@ -71,7 +71,7 @@ var layers = []layer{
 	{"internal/search", "inject"},
 	{"internal/search", "cause judge"},
 	{"internal", "search"},
-	{"servicetest/internal", "verdict"},
+	{"servicetest/internal", "growth plan verdict"},
 	{"servicetest/internal", "report"},
 	{"servicetest/internal", "traffic"},
 	{"", "explore schemaregistry servicetest"},

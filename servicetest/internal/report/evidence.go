@@ -38,7 +38,8 @@ type Evidence struct {
 type Note struct {
 	At      time.Time
 	Text    string
-	IsFinal bool // it is the stop at the end
+	Round   string // its number and a few words, if it is a round of Churn
+	IsFinal bool   // it is the stop at the end
 }
 
 // A Span has the indexes of the first and the last note after which something may have happened.
@@ -113,7 +114,7 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 	}
 	event := Note{At: e.Start, Text: "the cluster had started"}
 	if len(notes) > 0 {
-		event = notes[len(notes)-1]
+		event, p.Earlier = notes[len(notes)-1], listRounds(notes[:len(notes)-1])
 	}
 	p.Event = event.Text
 	if about != nil {

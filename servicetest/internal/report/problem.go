@@ -24,6 +24,7 @@ type Problem struct {
 	Headline string
 	Cause    string   // may be empty
 	Event    string   // the latest disturbance before it
+	Earlier  []string // the rounds of Churn before that
 	Input    string   // the name of the input that has failed; may be empty
 	Instance string   // the one that it concerns; may be empty
 	Message  []string // the further lines of a failure that the cluster or the user has reported
@@ -90,7 +91,7 @@ func (p *Problem) text(withTimeline bool) string {
 		timeline, whole = section("timeline", p.Timeline), []string{"go test -artifacts saves the whole timeline"}
 	}
 	return heading(p.Headline, labeled("cause", p.Cause), labeled("event", p.Event), p.Message, first(p.Facts, maxFacts), p.State,
-		timeline, section("log", first(p.Log, LogLines)), p.Replay, whole)
+		section("earlier rounds", p.Earlier), timeline, section("log", first(p.Log, LogLines)), p.Replay, whole)
 }
 
 // laterText does not shorten the lines, because they are the user's.

@@ -57,7 +57,7 @@ func deployment() *Evidence {
 		Contract: verdict.Contract{In: "in", Out: "out", DeadLetters: []string{"dead"}},
 		InputAt:  func(p verdict.Place) *verdict.Input { return input(p.Offset) },
 		Owners:   map[int32]string{0: "b"}, IsDatabase: true, Start: at(0), Numbers: display.NoNumbers,
-		Notes:   []Note{{at(1), "2 instances had started", false}, {at(1100), `instance "a" was told to stop`, false}, {at(5000), `instance "b" was told to stop`, false}},
+		Notes:   []Note{{at(1), "2 instances had started", "", false}, {at(1100), `instance "a" was told to stop`, "", false}, {at(5000), `instance "b" was told to stop`, "", false}},
 		Fetches: []Fetch{{at(1090), "a", 0, 101, 102}, {at(1500), "b", 0, 103, 110}, {at(1600), "a", 0, 110, 110}},
 		Writers: map[verdict.Place]string{{}: "a", {Offset: 7}: "b", {Partition: 1}: "b"},
 	}
@@ -200,7 +200,7 @@ func TestPanicKeepsTheFrameThatCausedIt(t *testing.T) {
 
 func TestEventOfAnExtraEffect(t *testing.T) {
 	e := deployment()
-	e.Notes = append(e.Notes, Note{at(9000), "the end", true})
+	e.Notes = append(e.Notes, Note{at(9000), "the end", "", true})
 	eventOf := func(offset int64, span Span) string {
 		e.Extras = map[int]Span{input(offset).Number: span}
 		return e.problem(verdict.Finding{Kind: verdict.Duplicate, Rule: verdict.DuplicateEffect, Input: input(offset)}).Event

@@ -74,6 +74,24 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 	return seen
 }
 
+// OtherInput counts the records that were written to each topic that the group reads besides the input.
+// It omits the empty ones.
+func (o *Observer) OtherInput() map[string]int64 {
+	s, counts := o.k.Group(o.group).State(), map[string]int64{}
+	isRead := map[string]bool{}
+	for _, offset := range s.Offsets {
+		isRead[offset.Topic] = true
+	}
+	for _, topic := range o.k.Topics() {
+		for _, p := range topic.Partitions {
+			if isRead[topic.Name] && topic.Name != o.contract.In && p.EndOffset > 0 {
+				counts[topic.Name] += p.EndOffset
+			}
+		}
+	}
+	return counts
+}
+
 // Note begins an event.
 func (o *Observer) Note(n report.Note) { o.notes = append(o.notes, n) }
 

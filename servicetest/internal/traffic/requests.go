@@ -63,6 +63,14 @@ func (r *Requests) Settings() Settings {
 	return r.settings
 }
 
+// Fetches reports whether instance a has asked for the records of a partition of the input.
+func (r *Requests) Fetches(partition int32) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, ok := r.positions[reader{"a", partition}]
+	return ok
+}
+
 func (r *Requests) snapshot() ([]report.Fetch, map[verdict.Place]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -36,6 +36,7 @@ type Sender struct {
 
 	next       int      // the number of the next input
 	variants   []string // the names of those that were sent
+	capped     int      // how many of them count toward maxVariants
 	partitions int
 	keys       map[string]int32 // the partition of each key
 	ends       map[int32]int64  // the offset after the latest input of each partition
@@ -77,18 +78,26 @@ func (s *Sender) Round() (inputs, partitions int) {
 }
 
 // SendToAll sends at least n inputs, and at least a Round.
-func (s *Sender) SendToAll(n int) {
+func (s *Sender) SendToAll(n int) { s.Prepare(n)() }
+
+// Prepare divides SendToAll, so that send does not call Stored. Send nothing else before it.
+func (s *Sender) Prepare(n int) (send func()) {
 	round, _ := s.Round()
-	s.Send(max(n, round))
+	inputs := s.takeSeveral(max(n, round))
+	return func() { s.produce(inputs...) }
 }
 
+// UseNewPartitions spreads new keys, and inputs without a key, over all partitions that the topic now has.
+func (s *Sender) UseNewPartitions() { s.partitions = s.topic.Partitions() }
+
 // Send sends the next n inputs.
-func (s *Sender) Send(n int) {
-	var inputs []verdict.Input
+func (s *Sender) Send(n int) { s.produce(s.takeSeveral(n)...) }
+
+func (s *Sender) takeSeveral(n int) (inputs []verdict.Input) {
 	for range n {
 		inputs = append(inputs, s.take())
 	}
-	s.produce(inputs...)
+	return inputs
 }
 
 // Next returns the number of the next input. All earlier ones were sent or omitted.

@@ -107,7 +107,7 @@ func TestEachVariantPrecedesAValidInputAndFitsItsTopics(t *testing.T) {
 	}, func(in verdict.Input) { sent = append(sent, in) })
 	for s.SendVariant([]string{"dead"}, func(string, fk.Record) {}) {
 	}
-	require.Len(t, sent, 2*maxVariants, "each input has a new field")
+	require.Len(t, sent, 2*(maxVariants+2), "each input has a new field, and the two headers do not count")
 	largest := 0
 	for pair := range slices.Chunk(sent, 2) {
 		odd, valid := pair[0], pair[1]
@@ -116,6 +116,25 @@ func TestEachVariantPrecedesAValidInputAndFitsItsTopics(t *testing.T) {
 		largest = max(largest, len(odd.Record.Value))
 	}
 	require.True(t, largest > limit/3 && largest < limit/2, largest)
+}
+
+func TestHeadersWithoutContentReachTheLog(t *testing.T) {
+	k := fk.Start(t, fk.Topic("in", 1))
+	own := []fk.Header{{Key: "type", Value: []byte("order")}}
+	s := NewSender(t, k, "in", Source{
+		Input:  func(i int) fk.Record { return fk.Record{Value: []byte("x"), Headers: own} },
+		Stored: func(int) (int, int) { return 0, 1 },
+	}, func(verdict.Input) {})
+	for s.SendVariant(nil, func(string, fk.Record) {}) {
+	}
+	var got [][]fk.Header
+	for _, r := range k.Topic("in").Records() {
+		got = append(got, r.Headers)
+	}
+	for _, value := range [][]byte{nil, {}} {
+		require.Contains(t, got, []fk.Header{{Key: "type", Value: []byte("order")}, {Key: "extra", Value: value}})
+		require.Contains(t, got, []fk.Header{{Key: "type", Value: value}})
+	}
 }
 
 func TestCompactedInputHasGaps(t *testing.T) {

@@ -28,6 +28,9 @@ func (s *Sender) SendVariant(topics []string, sending func(name string, r fakeka
 	v.apply(&odd.Record)
 	odd.Record, odd.Optional = odd.Record.On(valid.Record.Partition), true
 	s.variants = append(s.variants, v.name)
+	if !v.isExtra {
+		s.capped++
+	}
 	sending(v.name, odd.Record)
 	s.produce(odd, valid)
 	return true
@@ -38,9 +41,10 @@ func (s *Sender) SendVariant(topics []string, sending func(name string, r fakeka
 func (s *Sender) skipToVariant(large int) (_ variant, ok bool) {
 	const lookahead = 50 // valid inputs; only some of them may have an optional field
 	needsKey := s.isCompacted()
-	for n := 0; n < lookahead && len(s.variants) < maxVariants && s.SkipTo(true); n++ {
-		for _, v := range variantsOf(s.source.Input(s.next), large, needsKey) {
-			if !slices.Contains(s.variants, v.name) {
+	for n := 0; n < lookahead && s.SkipTo(true); n++ {
+		r := s.source.Input(s.next)
+		for _, v := range append(variantsOf(r, large, needsKey), headerVariants(r, large)...) {
+			if !slices.Contains(s.variants, v.name) && (v.isExtra || s.capped < maxVariants) {
 				return v, true
 			}
 		}

@@ -16,8 +16,9 @@ const maxFields = 20
 
 // A variant turns a valid record into one that producers send now and then.
 type variant struct {
-	name  string // completes "a record with"
-	apply func(*fakekafka.Record)
+	name    string // completes "a record with"
+	apply   func(*fakekafka.Record)
+	isExtra bool // it does not count toward maxVariants
 }
 
 // variantsOf returns the variants that change a record. A very large value has about size bytes.
@@ -25,7 +26,7 @@ func variantsOf(r fakekafka.Record, size int, needsKey bool) (all []variant) {
 	large := size - len(r.Value)
 	add := func(applies bool, name string, apply func(*fakekafka.Record)) {
 		if applies {
-			all = append(all, variant{name, apply})
+			all = append(all, variant{name: name, apply: apply})
 		}
 	}
 	setValue := func(value []byte) func(*fakekafka.Record) { return func(r *fakekafka.Record) { r.Value = value } }
@@ -67,6 +68,26 @@ func variantsOf(r fakekafka.Record, size int, needsKey bool) (all []variant) {
 		add(hasRoom, fmt.Sprintf("another type in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = other }))
 		add(isText && hasRoom, fmt.Sprintf("a NUL character in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + "\x00" }))
 		add(isText && large > 0, fmt.Sprintf("a very large value in the field %q", f.path), edit(f, func(parent map[string]any) { parent[f.key] = text + letters(large) }))
+	}
+	return all
+}
+
+// headerVariants adds a header without content to a record, and removes the content of its own.
+func headerVariants(r fakekafka.Record, size int) (all []variant) {
+	add := func(name string, headers []fakekafka.Header) {
+		all = append(all, variant{name, func(r *fakekafka.Record) { r.Headers = headers }, true})
+	}
+	for i, value := range [][]byte{nil, {}} {
+		kind, own := []string{"a null value", "an empty value"}[i], slices.Clone(r.Headers)
+		if len(r.Value) < 2*size { // otherwise a few more bytes may exceed the limit
+			add("a header that has "+kind, slices.Concat(own, []fakekafka.Header{{Key: "extra", Value: value}}))
+		}
+		for i := range own {
+			own[i].Value = value
+		}
+		if len(own) > 0 {
+			add(kind+" in each of its headers", own)
+		}
 	}
 	return all
 }

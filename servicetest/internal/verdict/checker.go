@@ -30,7 +30,7 @@ type Checker struct {
 	isDisturbed    bool
 	ignoresCommits bool // see GiveUp
 	mayPark        Mark // the inputs before it may be parked instead of handled
-	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance
+	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance, or before Calm
 
 	isWorking        bool // the service has written or committed something
 	comparedOrder    bool
@@ -108,6 +108,26 @@ func (c *Checker) Disturb() { c.isDisturbed, c.mayPark = true, math.MaxInt }
 // Recover notes the end of all disturbances. The later inputs must not be parked.
 func (c *Checker) Recover() { c.mayPark = c.Mark() }
 
+// Calm is like Recover, but the later inputs must not be repeated either, and their progress is due.
+func (c *Checker) Calm() { c.isDisturbed, c.mayPark, c.mayRepeat = false, c.Mark(), c.Mark() }
+
+// IgnoreOrder accepts any order of the outputs that follow.
+func (c *Checker) IgnoreOrder() { c.contract.Ordered = false }
+
+// FlawsSince reports whether a finished input from a mark on has a dead letter in place of a result, and
+// whether one has a duplicate.
+func (c *Checker) FlawsSince(m Mark) (isParked, isRepeated bool) {
+	for _, in := range c.inputs[m:] {
+		isParked = isParked || in.stored < in.Effects || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.copies == 0 })
+		isRepeated = isRepeated || in.isRepeated()
+	}
+	return isParked, isRepeated
+}
+
+func (in *input) isRepeated() bool {
+	return in.stored > in.Effects || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.copies > 1 })
+}
+
 // Observe checks what the service has done. It returns no missing result, because that may still
 // come.
 func (c *Checker) Observe(o Observation) []Finding {
@@ -167,7 +187,7 @@ type Summary struct {
 func (c *Checker) Summary() Summary {
 	s := Summary{Inputs: len(c.inputs), UnmatchedLetters: c.unmatchedLetters, ComparedOrder: c.comparedOrder}
 	for _, in := range c.inputs {
-		if in.stored > in.Effects || in.letters > 1 || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.copies > 1 }) {
+		if in.isRepeated() || in.letters > 1 {
 			s.Duplicated++
 		}
 		if in.letters > 0 || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.letters > 0 }) {

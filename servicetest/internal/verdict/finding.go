@@ -20,13 +20,14 @@ const (
 	Uncommitted             // all results are there, but a commit is missing
 	NotLeft                 // a stopped instance is still in its group
 	SlowStop                // an instance has not returned in time
+	Leak                    // goroutines or connections grow without bound
 	Risk                    // a setting can lose data, or a promise cannot be checked
 	OutOfTime               // the deadline of go test has come
 )
 
 var kindNames = [...]string{
 	"Lost", "Wrong", "Misuse", "Stuck", "Exited", "Other", "Unstable", "Reordered", "Duplicate", "BadCommit", "Uncommitted",
-	"NotLeft", "SlowStop", "Risk", "OutOfTime",
+	"NotLeft", "SlowStop", "Leak", "Risk", "OutOfTime",
 }
 
 func (k Kind) String() string { return kindNames[k] }

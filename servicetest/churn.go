@@ -1,0 +1,170 @@
+package servicetest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/exitnote"
+	"github.com/fakekafka/fakekafka/servicetest/internal/growth"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+)
+
+// A churner plays the rounds of a plan. It never stops instance a, so that each round meets what the
+// earlier ones have left behind.
+type churner struct {
+	*testbed
+	exitNote *exitnote.Note
+	played   []plan.Round
+	samples  []growth.Sample // one before each round, and one after the last
+	outages  int
+}
+
+func shortChurn(b *testbed) {
+	c := startChurn(b)
+	if c.play(plan.Short(b.seed, b.choices())...) {
+		c.suspectLeaks()
+		if len(c.observer.OtherInput()) > 0 {
+			c.play(plan.Round{Event: plan.Quiet, Length: b.timeouts.Short})
+		}
+	}
+}
+
+func longChurn(b *testbed) {
+	if c := startChurn(b); c.play(plan.Long(b.seed, b.choices())...) {
+		c.checkLeaks()
+	}
+}
+
+// choices omits what the service does not do, and the incidents of the subtests that Skip names.
+func (b *testbed) choices() (c plan.Choices) {
+	runs := func(subtest string) bool { return !slices.Contains(b.service.Skip, subtest) }
+	joins, writes, calls := b.profile.joins, b.service.writes(b.known), b.profile.calls != 0
+	for condition, applies := range []bool{
+		plan.SlowCommits: true, plan.FailingCommits: runs("Faults"),
+		plan.SlowWrites: writes, plan.FailingWrites: writes && runs("BrokenWrites"),
+		plan.SlowCalls: calls, plan.FailingCalls: calls && runs("Faults"),
+	} {
+		if applies {
+			c.Conditions = append(c.Conditions, plan.Condition(condition))
+		}
+	}
+	for event, applies := range []bool{
+		plan.Start: joins && runs("ScaleOut"), plan.Stop: runs(rollingRestartName) && !b.known.stopFails, plan.Crash: runs("Faults"),
+		plan.Expiry: joins && runs("Zombie"), plan.Election: runs("BrokerRestart"), plan.Restart: runs("BrokerRestart"),
+		plan.HungCall: calls && runs("Faults"), plan.Outage: runs("BrokerRestart") && runs("LongOutage"),
+		plan.Quiet: runs("Trickle"), plan.NewPartitions: true,
+	} {
+		if applies {
+			c.Events = append(c.Events, plan.Event(event))
+		}
+	}
+	if b.service.Strict { // as in Faults
+		c.Refusals = []plan.Condition{plan.FailingCommits, plan.FailingCalls}
+		if b.profile.requests.WeakTopic == "" { // only a write with acks=all can lack replicas
+			c.Refusals = append(c.Refusals, plan.FailingWrites)
+		}
+	}
+	c.MinLength = min(max(b.profile.latency, b.profile.commitLag).Round(time.Second)+time.Second, briefOutage)
+	return c
+}
+
+func startChurn(b *testbed) *churner {
+	c := &churner{testbed: b, exitNote: exitnote.Start(os.Stderr)}
+	b.t.Cleanup(c.exitNote.Discard)
+	b.commitFirstOffsets()
+	b.input.SendToAll(b.profile.burst()) // pools grow before the first sample
+	b.event("one instance had started, and nothing was disturbed")
+	b.start("a")
+	b.awaitDone()
+	c.sample()
+	return c
+}
+
+// play plays rounds, and reports whether more can follow.
+func (c *churner) play(rounds ...plan.Round) bool {
+	base, timeouts := c.rules, c.timeouts
+	defer c.setRules(base)
+	for _, r := range rounds {
+		if len(c.noted) > 0 || c.endsInFlood() {
+			return false
+		}
+		// A backoff that doubles can outlast a failure by the length of that failure.
+		if r.Event != plan.Quiet {
+			c.timeouts.Short += r.Length
+			c.timeouts.Long += r.Length
+		}
+		c.playRound(r)
+		c.catchUp()
+		c.timeouts = timeouts
+		c.sample()
+	}
+	return len(c.noted) == 0
+}
+
+// begin names a round in the report, and applies its rules.
+func (c *churner) begin(r plan.Round) {
+	c.endEvent()
+	c.played = append(c.played, r)
+	text := c.describeRound(len(c.played))
+	c.note(report.Note{Text: text, Round: fmt.Sprint(len(c.played), " ", r.Brief())})
+	c.exitNote.Set(fmt.Sprintf("servicetest: the latest event of %s: %s", c.t.Name(), text))
+	c.setRules(rulesOfRound(r))
+	c.disturb()
+}
+
+func (c *churner) describeRound(number int) string {
+	return fmt.Sprintf("in round %d of seed %d, %s", number, c.seed, c.played[number-1])
+}
+
+func (c *churner) hasPeer() bool { return c.apps["b"] != nil && !c.isStopped["b"] }
+
+// sendWave sends input to all partitions, and waits for its results. The group must then stay stable for d.
+func (c *churner) sendWave(d time.Duration) {
+	switch {
+	case !c.profile.joins:
+		c.input.SendToAll(1)
+		c.awaitResults()
+	case c.hasPeer():
+		c.settleFor(d, "a", "b")
+	default:
+		c.settleFor(d, "a")
+	}
+}
+
+// calm applies the rules of an undisturbed run to the input that follows.
+func (c *churner) calm(whyOnce string) {
+	r := rules{whyOnce: whyOnce}
+	if c.hasPeer() { // as in ScaleOut; for example, both instances may send a row of an outbox
+		r.duplicates = tolerated
+	}
+	c.setRules(r)
+	c.checker.Calm()
+}
+
+// catchUp sends input until the service handles and commits it as usual. That may take several attempts,
+// because a service need not retry a commit, and a circuit breaker may park input for a while.
+func (c *churner) catchUp() {
+	const pause = time.Second
+	var deadline time.Time
+	for extra := 1; len(c.noted) == 0; extra = min(2*extra, c.profile.burst()) {
+		mark := c.checker.Mark()
+		c.sendWave(0)
+		isDone := c.linger(pause+2*c.profile.commitLag, c.doneSoFar())
+		switch isParked, isRepeated := c.checker.FlawsSince(mark); {
+		case isDone && !isParked && (!isRepeated || c.hasPeer()):
+			return
+		case deadline.IsZero():
+			deadline = time.Now().Add(c.timeouts.Long)
+		case time.Now().After(deadline):
+			c.calm(fmt.Sprintf("although nothing was disturbed for %s", c.timeouts.Long.Round(time.Second)))
+			c.input.SendToAll(1)
+			c.awaitDone()
+			return
+		}
+		c.linger(c.timeouts.Long/32, func() bool { return !isDone && c.doneSoFar()() })
+		c.input.Send(extra) // some partitions may rarely get input
+	}
+}

@@ -1,0 +1,116 @@
+package plan
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// Choices are what applies to a service. Healthy and NoEvent always apply. Start applies only together
+// with Stop or Crash, and the reverse.
+type Choices struct {
+	Conditions []Condition
+	Events     []Event
+	Refusals   []Condition   // those that may use error responses
+	MinLength  time.Duration // of a condition, so that the timers of the service fire during it
+}
+
+const (
+	shortRounds = 12
+	shortLength = 2 * time.Second
+	longLength  = 12 * time.Second // it exceeds the default retries of most clients
+)
+
+var (
+	steady     = Round{Input: Stream}
+	longRounds = []Round{
+		{Event: HungCall, Length: 5 * time.Minute},
+		{Event: Outage, Length: 5 * time.Minute, Input: Stream},
+		{Event: Quiet, Length: 15 * time.Minute},
+		{Event: NewPartitions, Length: 21 * time.Minute}, // sarama can need two timers of 10 minutes
+	}
+)
+
+// Short returns the rounds of Churn. They have each condition and each event, and no pair twice.
+func Short(seed uint64, c Choices) []Round {
+	rounds := allPairs(rand.New(rand.NewPCG(seed, 1)), c, shortLength)
+	return append(rounds[:min(len(rounds), shortRounds)], steady)
+}
+
+// Long returns the rounds of LongChurn. They have each pair once, and then the events that take minutes.
+func Long(seed uint64, c Choices) []Round {
+	rounds := append(allPairs(rand.New(rand.NewPCG(seed, 2)), c, shortLength, longLength), steady)
+	for _, r := range longRounds {
+		if slices.Contains(c.Events, r.Event) {
+			rounds = append(rounds, r)
+		}
+	}
+	return rounds
+}
+
+// allPairs returns a round for each pair of a condition and an event, except the steady one.
+func allPairs(random *rand.Rand, c Choices, lengths ...time.Duration) (rounds []Round) {
+	left, hasPeer := c.pairs(), false
+	random.Shuffle(len(left), func(i, j int) { left[i], left[j] = left[j], left[i] })
+	for len(left) > 0 {
+		possible := slices.DeleteFunc(slices.Clone(left), func(r Round) bool {
+			return (r.Event == Start && hasPeer) || (r.Event.endsPeer() && !hasPeer)
+		})
+		r := slices.MaxFunc(possible, func(a, b Round) int { return priority(a, rounds) - priority(b, rounds) })
+		left = slices.DeleteFunc(left, func(other Round) bool { return other == r })
+
+		r.Input, r.Lead = Input(random.IntN(3)), time.Duration(20+random.IntN(480))*time.Millisecond
+		r.Length = max(lengths[random.IntN(len(lengths))], c.MinLength)
+		r.IsPartial = random.IntN(3) == 0
+		r.IsRefusal = random.IntN(2) == 0 && slices.Contains(c.Refusals, r.Condition)
+		isOpening := len(rounds) < openingRounds
+		if isOpening {
+			r.Input = Burst
+		}
+		if r.Event.endsPeer() { // there are more ends than starts, so b must sometimes return by itself
+			starts := count(left, func(r Round) bool { return r.Event == Start })
+			ends := count(left, func(r Round) bool { return r.Event.endsPeer() })
+			r.Returns = ends > 0 && (starts == 0 || (!isOpening && random.IntN(ends) >= starts))
+		}
+		if r.Event == Start || r.Event.endsPeer() {
+			hasPeer = r.Event == Start || r.Returns
+		}
+		rounds = append(rounds, r)
+	}
+	return rounds
+}
+
+func (c Choices) pairs() (pairs []Round) {
+	hasPeer := slices.Contains(c.Events, Start) && slices.ContainsFunc(c.Events, Event.endsPeer)
+	for _, condition := range append([]Condition{Healthy}, c.Conditions...) {
+		for _, event := range append([]Event{NoEvent}, c.Events...) {
+			needsPeer := event == Start || event.endsPeer()
+			if r := (Round{Condition: condition, Event: event}); event < HungCall && !r.IsSteady() && (hasPeer || !needsPeer) {
+				pairs = append(pairs, r)
+			}
+		}
+	}
+	return pairs
+}
+
+// openingRounds take partitions from instance a and return them.
+const openingRounds = 2
+
+// priority prefers the conditions and events that the earlier rounds have used least. The opening rounds
+// avoid failures, because a restart of instance a would discard what they leave behind.
+func priority(r Round, earlier []Round) int {
+	movesPartitions := r.Event == Start || r.Event.endsPeer()
+	if len(earlier) < openingRounds && movesPartitions && !r.Condition.IsFailure() {
+		return 1 + int(r.Condition)
+	}
+	later := earlier[min(len(earlier), openingRounds):]
+	sameEvent := count(later, func(e Round) bool { return e.Event == r.Event })
+	if r.Event == Start { // both a stop and a crash need one
+		sameEvent /= 2
+	}
+	return -2*sameEvent - count(later, func(e Round) bool { return e.Condition == r.Condition })
+}
+
+func count(rounds []Round, fits func(Round) bool) int {
+	return len(rounds) - len(slices.DeleteFunc(slices.Clone(rounds), fits))
+}

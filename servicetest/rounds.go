@@ -1,0 +1,170 @@
+package servicetest
+
+import (
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
+)
+
+// This file plays one round of a plan, up to the end of its condition.
+
+func (c *churner) playRound(r plan.Round) {
+	if r.IsSteady() {
+		c.sendWave(heartbeatTime) // each client has now noticed the previous round
+	}
+	c.begin(r)
+	switch {
+	case r.IsSteady():
+		c.streamSteadily()
+	case r.Event == plan.HungCall:
+		c.hangCall(r.Length)
+	case r.Event == plan.Quiet:
+		c.stayQuiet(r.Length)
+	case r.Event == plan.NewPartitions:
+		c.addPartitions(r.Length)
+	default:
+		c.playIncident(r)
+	}
+	c.window = 0
+}
+
+func (c *churner) playIncident(r plan.Round) {
+	n := 1
+	switch r.Input {
+	case plan.Burst:
+		n = c.profile.burst()
+	case plan.Stream:
+		c.window, c.gap = c.profile.window(), max(r.Length/40, 2*wait.PollInterval)
+	}
+	send := c.input.Prepare(n)
+	// A timer ends the condition, because a stop or Service.Stored may wait for that.
+	over, limit := make(chan struct{}), r.Lead+r.Length
+	if r.Event == plan.Start {
+		limit += c.profile.startup + heartbeatTime
+	}
+	lift := c.impose(r, limit)
+	end := sync.OnceFunc(func() { lift(); close(over) })
+	defer end()
+	timer := time.AfterFunc(limit, end)
+	defer timer.Stop()
+	send()
+	c.linger(r.Lead, never)
+
+	switch r.Event {
+	case plan.Start:
+		c.startPeer()
+		timer.Reset(r.Length)
+	case plan.Stop:
+		mustLeave := r.Condition == plan.Healthy && r.Input != plan.Burst && !c.staysByDesign("b")
+		c.end("b")
+		if mustLeave {
+			c.checkLeft("b")
+		}
+		c.apps["b"].Process().Expire() // a static member would keep its partitions
+	case plan.Crash:
+		c.crash("b")
+	case plan.Expiry:
+		defer c.expire("a")()
+	case plan.Election:
+		c.electLeaders()
+	case plan.Restart:
+		c.outages++
+		c.restartBrokers(r.Length/2, func() {}) // the clients return during the condition
+	case plan.Outage:
+		c.outages++
+		c.restartBrokers(r.Length, func() { c.rest(r.Length, never) })
+	}
+	if r.Condition != plan.Healthy || r.Event == plan.Expiry {
+		c.linger(limit, func() bool { return concurrent.Closed(over) })
+	}
+	if r.Returns {
+		c.restart("b")
+	}
+}
+
+// streamSteadily requires commits while input arrives faster than the service's timers fire. It waits
+// twice, because a timer may already be running when the stream begins.
+func (c *churner) streamSteadily() {
+	c.calm("")
+	round, _ := c.input.Round()
+	timer := max(c.profile.latency, c.profile.commitLag)
+	c.window, c.gap = c.profile.backlog(), max(timer/time.Duration(round), 4*c.profile.perRecord)
+	for range 2 {
+		c.input.SendToAll(1)
+		c.awaitDone()
+	}
+}
+
+func (c *churner) hangCall(d time.Duration) {
+	hold := c.holdCall(0, d)
+	if hold == nil {
+		return
+	}
+	defer hold.release()
+	if !c.rest(d, hold.isOver) {
+		c.t.Logf("servicetest: risk: the call %.100q has no timeout that the test can see; instance \"a\" still waited for it after %s", hold.name, d)
+	}
+}
+
+// stayQuiet sends no input. Retries that have a limit should end before its last third.
+func (c *churner) stayQuiet(d time.Duration) {
+	hasEnded := func() bool { return c.exitedInstance() != "" || c.floodedTopic() != "" }
+	c.rest(d*2/3, hasEnded)
+	before := c.observer.OtherInput()
+	c.rest(d/3, hasEnded)
+	after := c.observer.OtherInput()
+	for _, topic := range sorted.Keys(after) {
+		if after[topic] > before[topic] {
+			c.t.Logf(circling+"it still got new records %s after the last input", topic, (d * 2 / 3).Round(time.Second))
+		}
+	}
+}
+
+const circling = "servicetest: risk: records may keep circling in topic %s, which the group reads; "
+
+// floodedTopic returns another topic of the group that has far more records than retries explain, or "".
+func (c *churner) floodedTopic() string {
+	const spare, perInput = 20_000, 10
+	counts := c.observer.OtherInput()
+	for _, topic := range sorted.Keys(counts) {
+		if counts[topic] > spare+perInput*int64(c.checker.Mark()) {
+			return topic
+		}
+	}
+	return ""
+}
+
+// endsInFlood reports whether records circle so fast that more rounds would exhaust the memory.
+func (c *churner) endsInFlood() bool {
+	topic := c.floodedTopic()
+	if topic != "" {
+		c.t.Logf(circling+"it has %d records for %d inputs, so the test cannot check the rounds after round %d",
+			topic, c.observer.OtherInput()[topic], c.checker.Mark(), len(c.played))
+	}
+	return topic != ""
+}
+
+// addPartitions also extends the topics that have as many partitions as the input, because the service
+// may rely on that.
+func (c *churner) addPartitions(limit time.Duration) {
+	const added = 2
+	first := c.contract.Partitions
+	c.checker.IgnoreOrder() // the keys of the output may move
+	for _, topic := range c.topics() {
+		if len(topic.Partitions) == first {
+			_ = c.k.Topic(topic.Name).AddPartitions(added)
+		}
+	}
+	isRead := func() bool { return c.observer.Fetches(int32(first)) && c.observer.Fetches(int32(first+1)) }
+	c.rest(limit, func() bool { return isRead() || c.floodedTopic() != "" })
+	if isRead() {
+		c.sendWave(heartbeatTime)
+		c.input.UseNewPartitions()
+	} else if !c.endsInFlood() {
+		c.t.Logf("servicetest: risk: the service has not read the new partitions of %s within %s", c.service.In, limit)
+	}
+}
