@@ -30,6 +30,7 @@ type calls struct {
 	hold  *callHold // the latest one, or nil
 	// impairment returns the delay of a call, and the error that then replaces it. It may be nil.
 	impairment func(core.Call) (time.Duration, error)
+	repaired   chan struct{} // ends those delays
 }
 
 // A callHold blocks one call before its effect.
@@ -81,17 +82,22 @@ func (c *calls) holdNext(instance string, skips int, limit time.Duration) *callH
 func (c *calls) impair(fn func(core.Call) (time.Duration, error)) (end func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.impairment = fn
-	return func() { c.impair(nil) }
+	c.impairment, c.repaired = fn, make(chan struct{})
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.impairment = nil
+		close(c.repaired)
+	}
 }
 
-func (c *calls) impairmentOf(call core.Call) (time.Duration, error) {
+func (c *calls) impairmentOf(call core.Call) (delay time.Duration, repaired chan struct{}, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.impairment == nil {
-		return 0, nil
+	if c.impairment != nil {
+		delay, err = c.impairment(call)
 	}
-	return c.impairment(call)
+	return delay, c.repaired, err
 }
 
 func callError(hasStatus bool) error {
@@ -107,8 +113,7 @@ func (c *calls) before(process core.Process, name string, call core.Call) error 
 		return nil
 	}
 	p := process.(*fakekafka.Process)
-	delay, err := c.impairmentOf(call)
-	var released chan struct{}
+	delay, released, err := c.impairmentOf(call)
 	if h := c.note(p.Name(), name, call); h != nil {
 		defer h.release()
 		delay, released = h.limit, h.released // the test may be blocked by a lock that the caller has

@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/growth"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
 // A churner plays the rounds of a plan. It never stops instance a, so that each round meets what the
@@ -20,6 +21,7 @@ type churner struct {
 	played   []plan.Round
 	samples  []growth.Sample // one before each round, and one after the last
 	outages  int
+	risks    []string // the formats of those that were logged
 }
 
 func shortChurn(b *testbed) {
@@ -96,8 +98,13 @@ func (c *churner) play(rounds ...plan.Round) bool {
 			c.timeouts.Short += r.Length
 			c.timeouts.Long += r.Length
 		}
+		group, since, a := c.g.State(), c.k.Now(), c.apps["a"].Process()
+		mark := c.checker.Mark()
 		c.playRound(r)
-		c.catchUp()
+		c.catchUp(mark)
+		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
+			c.checkExpiries(r, group, since)
+		}
 		c.timeouts = timeouts
 		c.sample()
 	}
@@ -117,6 +124,14 @@ func (c *churner) begin(r plan.Round) {
 
 func (c *churner) describeRound(number int) string {
 	return fmt.Sprintf("in round %d of seed %d, %s", number, c.seed, c.played[number-1])
+}
+
+// logRisk logs each kind of risk once.
+func (c *churner) logRisk(format string, args ...any) {
+	if !slices.Contains(c.risks, format) {
+		c.risks = append(c.risks, format)
+		c.t.Logf("servicetest: risk: "+format, args...)
+	}
 }
 
 func (c *churner) hasPeer() bool { return c.apps["b"] != nil && !c.isStopped["b"] }
@@ -146,25 +161,33 @@ func (c *churner) calm(whyOnce string) {
 
 // catchUp sends input until the service handles and commits it as usual. That may take several attempts,
 // because a service need not retry a commit, and a circuit breaker may park input for a while.
-func (c *churner) catchUp() {
-	const pause = time.Second
-	var deadline time.Time
-	for extra := 1; len(c.noted) == 0; extra = min(2*extra, c.profile.burst()) {
-		mark := c.checker.Mark()
-		c.sendWave(0)
-		isDone := c.linger(pause+2*c.profile.commitLag, c.doneSoFar())
-		switch isParked, isRepeated := c.checker.FlawsSince(mark); {
-		case isDone && !isParked && (!isRepeated || c.hasPeer()):
+func (c *churner) catchUp(round verdict.Mark) {
+	const maxPause, usualBreaker = 10 * time.Second, 30 * time.Second
+	mark := c.checker.Mark()
+	c.sendWave(0)
+	began := time.Now()
+	for attempt := 0; len(c.noted) == 0; attempt++ {
+		if hasParked, _ := c.checker.FlawsSince(round); hasParked || attempt > 1 { // a few inputs may miss what is broken
+			c.input.Send(c.profile.backlog())
+			c.awaitResults()
+		}
+		isDone := c.linger(time.Second+2*c.profile.commitLag, c.doneSoFar())
+		isParked, isRepeated := c.checker.FlawsSince(mark)
+		if isDone && !isParked && (!isRepeated || c.hasPeer()) {
 			return
-		case deadline.IsZero():
-			deadline = time.Now().Add(c.timeouts.Long)
-		case time.Now().After(deadline):
-			c.calm(fmt.Sprintf("although nothing was disturbed for %s", c.timeouts.Long.Round(time.Second)))
-			c.input.SendToAll(1)
+		}
+		waited := time.Since(began).Round(time.Second)
+		if waited > c.timeouts.Long {
+			c.calm(fmt.Sprintf("although nothing was disturbed for %s", waited))
+			c.input.SendToAll(c.profile.backlog())
 			c.awaitDone()
 			return
 		}
-		c.linger(c.timeouts.Long/32, func() bool { return !isDone && c.doneSoFar()() })
-		c.input.Send(extra) // some partitions may rarely get input
+		if isParked && waited > usualBreaker {
+			c.logRisk("the service still parked valid input %s after this event: %s", waited, c.observer.LatestNote())
+		}
+		c.linger(min(time.Second+waited, maxPause), never)
+		mark = c.checker.Mark()
+		c.sendWave(0)
 	}
 }

@@ -167,9 +167,13 @@ func (b *testbed) requireRecovery() {
 		// So does a member that has not left, which is already a problem.
 		isUnexpected := e.InstanceID == "" && !b.hasNoted(verdict.NotLeft)
 		if e.Kind == groups.EventExpired && b.apps[e.ClientID] != nil && isUnexpected {
-			b.failGroup(nil, nil, "a member of instance %q expired without any fault: %s", e.ClientID, e.Cause)
+			b.failExpired(e)
 		}
 	}
 	b.checker.Recover()
 	b.input.SendToAll(1)
+}
+
+func (b *testbed) failExpired(e fakekafka.Event) {
+	b.failGroup(nil, nil, "a member of instance %q expired without any fault: %s", e.ClientID, e.Cause)
 }

@@ -115,8 +115,10 @@ func (b *testbed) impose(r plan.Round, limit time.Duration) (lift func()) {
 	switch {
 	case r.Condition == plan.Healthy:
 		return func() {}
-	case r.HoldsCall():
+	case r.IsStall && r.IsPartial:
 		return b.calls.holdNext("a", 0, limit).release
+	case r.IsStall:
+		return b.calls.impair(func(core.Call) (time.Duration, error) { return limit, nil })
 	case r.Condition == plan.SlowCalls: // the delays differ, so that concurrent calls overtake each other
 		return b.calls.impair(func(core.Call) (time.Duration, error) { return slowTime / time.Duration(1+(count.Add(1)-1)%3), nil })
 	case r.Condition == plan.FailingCalls:

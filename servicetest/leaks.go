@@ -55,7 +55,7 @@ func (c *churner) suspectLeaks() {
 }
 
 func (c *churner) logSuspect(r growth.Resource, facts string) {
-	c.t.Logf(`servicetest: risk: instance "a" may leak %s; %s`, describeResource(r), facts)
+	c.logRisk(`instance "a" may leak %s; %s`, describeResource(r), facts)
 }
 
 // checkLeaks fails the run if a resource keeps growing. A pool stops growing under the same load, or

@@ -43,9 +43,6 @@ func (p *profile) backlog() int {
 // burst returns a number of inputs that fills several batches.
 func (p *profile) burst() int { return p.inputFor(time.Second, minBacklog, 250) }
 
-// window returns how many inputs of a stream may lack their results.
-func (p *profile) window() int { return p.inputFor(time.Second, 4, 24) }
-
 // round returns how long an input for each partition takes.
 func (p *profile) round() time.Duration { return p.latency + time.Duration(p.batch/2)*p.perRecord }
 

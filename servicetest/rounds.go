@@ -1,12 +1,15 @@
 package servicetest
 
 import (
+	"slices"
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 )
 
@@ -38,7 +41,7 @@ func (c *churner) playIncident(r plan.Round) {
 	case plan.Burst:
 		n = c.profile.burst()
 	case plan.Stream:
-		c.window, c.gap = c.profile.window(), max(r.Length/40, 2*wait.PollInterval)
+		c.window, c.gap = c.profile.burst(), time.Second/10
 	}
 	send := c.input.Prepare(n)
 	// A timer ends the condition, because a stop or Service.Stored may wait for that.
@@ -61,7 +64,7 @@ func (c *churner) playIncident(r plan.Round) {
 	case plan.Stop:
 		mustLeave := r.Condition == plan.Healthy && r.Input != plan.Burst && !c.staysByDesign("b")
 		c.end("b")
-		if mustLeave {
+		if mustLeave && len(display.MembersNamed(c.g.State(), "b")) > 0 { // checkLeft would count earlier crashes too
 			c.checkLeft("b")
 		}
 		c.apps["b"].Process().Expire() // a static member would keep its partitions
@@ -86,6 +89,21 @@ func (c *churner) playIncident(r plan.Round) {
 	}
 }
 
+// checkExpiries checks that instance a has answered the rebalances of a deployment in time. before is the
+// group at the start of the round. A service may wait for its failing work by design.
+func (c *churner) checkExpiries(r plan.Round, before fakekafka.GroupState, since time.Time) {
+	for _, e := range c.g.History() {
+		wasWorking := func(m fakekafka.MemberState) bool { return m.ID == e.Member && len(m.Owned) > 0 }
+		if e.Kind != groups.EventExpired || e.At.Before(since) || !slices.ContainsFunc(display.MembersNamed(before, "a"), wasWorking) {
+			continue
+		}
+		if r.Condition == plan.Healthy {
+			c.failExpired(e)
+		}
+		c.logRisk(`a member of instance "a" did not complete a rebalance during %s, and expired: %s`, r.Condition, e.Cause)
+	}
+}
+
 // streamSteadily requires commits while input arrives faster than the service's timers fire. It waits
 // twice, because a timer may already be running when the stream begins.
 func (c *churner) streamSteadily() {
@@ -106,7 +124,7 @@ func (c *churner) hangCall(d time.Duration) {
 	}
 	defer hold.release()
 	if !c.rest(d, hold.isOver) {
-		c.t.Logf("servicetest: risk: the call %.100q has no timeout that the test can see; instance \"a\" still waited for it after %s", hold.name, d)
+		c.logRisk("the call %.100q has no timeout that the test can see; instance \"a\" still waited for it after %s", hold.name, d)
 	}
 }
 
@@ -119,12 +137,12 @@ func (c *churner) stayQuiet(d time.Duration) {
 	after := c.observer.OtherInput()
 	for _, topic := range sorted.Keys(after) {
 		if after[topic] > before[topic] {
-			c.t.Logf(circling+"it still got new records %s after the last input", topic, (d * 2 / 3).Round(time.Second))
+			c.logRisk(circling+"it still got new records %s after the last input", topic, (d * 2 / 3).Round(time.Second))
 		}
 	}
 }
 
-const circling = "servicetest: risk: records may keep circling in topic %s, which the group reads; "
+const circling = "records may keep circling in topic %s, which the group reads; "
 
 // floodedTopic returns another topic of the group that has far more records than retries explain, or "".
 func (c *churner) floodedTopic() string {
@@ -142,7 +160,7 @@ func (c *churner) floodedTopic() string {
 func (c *churner) endsInFlood() bool {
 	topic := c.floodedTopic()
 	if topic != "" {
-		c.t.Logf(circling+"it has %d records for %d inputs, so the test cannot check the rounds after round %d",
+		c.logRisk(circling+"it has %d records for %d inputs, so the test cannot check the rounds after round %d",
 			topic, c.observer.OtherInput()[topic], c.checker.Mark(), len(c.played))
 	}
 	return topic != ""
@@ -165,6 +183,6 @@ func (c *churner) addPartitions(limit time.Duration) {
 		c.sendWave(heartbeatTime)
 		c.input.UseNewPartitions()
 	} else if !c.endsInFlood() {
-		c.t.Logf("servicetest: risk: the service has not read the new partitions of %s within %s", c.service.In, limit)
+		c.logRisk("the service has not read the new partitions of %s within %s", c.service.In, limit)
 	}
 }

@@ -67,7 +67,7 @@ func rulesOfRound(round plan.Round) rules {
 		return undisturbedRules
 	case round.Event == plan.Quiet: // the brokers close idle connections
 		return deploymentRules
-	case round.HoldsCall():
+	case round.IsStall, round.Event == plan.HungCall:
 		r = heldCallRules
 	case round.Condition.IsFailure(), round.Event == plan.Outage:
 		r = uncertainWriteRules

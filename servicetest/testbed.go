@@ -203,7 +203,7 @@ func (b *testbed) sendOne() {
 // long as on a distant cluster, so that even a fast service always has work in progress.
 func (b *testbed) underTraffic(event func()) {
 	defer b.delayWork(2 * wait.PollInterval)()
-	b.window = b.profile.window()
+	b.window = b.profile.inputFor(time.Second, 4, 24)
 	b.disturb()
 	event()
 	b.window = 0

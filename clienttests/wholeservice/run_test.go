@@ -30,7 +30,9 @@ type run struct {
 	fails  bool
 	skips  int
 	want   []string // regular expressions for the output
-	bugs   int      // if it has several
+	not    string   // a regular expression that it must not match; may be empty
+	panics bool
+	bugs   int // if it has several
 }
 
 const anInput = `input \d+ \(in-\d, offset \d+\) `
@@ -144,6 +146,11 @@ var runs = []run{
 	{name: "accepted slow stop", only: "LongOutage", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(2*time.Minute))
 	}},
+	{name: "churn, with TLS, brokers and a data directory", relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: 1,
+		change: func(t *testing.T, s *servicetest.Service) {
+			s.Churn, s.Skip = true, []string{"LongChurn"}
+			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
+		}, want: []string{`PASS: TestWholeService/Churn`}},
 	{name: "held calls", change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
 	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
@@ -224,7 +231,7 @@ const runVariable = "WHOLESERVICE_RUN"
 
 func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
-		all := append(runs, panics)
+		all := slices.Concat(runs, churnRuns, []run{panics})
 		r := all[slices.IndexFunc(all, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
 		if r.change != nil {
@@ -236,15 +243,19 @@ func TestWholeService(t *testing.T) {
 		servicetest.Run(t, s)
 		return
 	}
-	var wg sync.WaitGroup // the runs mostly wait, so -parallel would be too low
-	for _, r := range runs {
-		wg.Go(func() { t.Run(r.name, r.check) })
-	}
 	t.Run(panics.name, func(t *testing.T) { // without -v, a panic discards the log
 		out, err := panics.command(t).CombinedOutput()
 		require.Error(t, err)
 		require.Regexp(t, `OddInput was a record with a null value \(a tombstone\): "key-\d"=null`, string(out))
 	})
+	checkAll(t, runs)
+}
+
+func checkAll(t *testing.T, runs []run) {
+	var wg sync.WaitGroup // the runs mostly wait, so -parallel would be too low
+	for _, r := range runs {
+		wg.Go(func() { t.Run(r.name, r.check) })
+	}
 	wg.Wait()
 }
 
@@ -262,7 +273,11 @@ func (r run) check(t *testing.T) {
 	t.Log(out)
 	require.Equal(t, r.fails, err != nil, "whether it fails")
 	assert.Equal(t, r.skips, strings.Count(out, "--- SKIP"), "skipped subtests")
-	assert.Empty(t, regexp.MustCompile(`panic: |DATA RACE|explore\.Replay|Scenario\.|no progress`).FindString(out))
+	assert.Equal(t, r.panics, strings.Contains(out, "panic: "), "whether it panics")
+	if r.not != "" {
+		assert.NotRegexp(t, r.not, out)
+	}
+	assert.Empty(t, regexp.MustCompile(`DATA RACE|explore\.Replay|Scenario\.|no progress`).FindString(out))
 	assert.LessOrEqual(t, strings.Count(out, setenvError), 1)
 	if r.fails {
 		const maxLines = 60

@@ -2,10 +2,12 @@ package goroutines
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
 	"runtime"
 	"runtime/pprof"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,4 +57,27 @@ func TestEveryStandardPackageIsKnown(t *testing.T) {
 		require.True(t, IsStandard(name+".F"), name)
 	}
 	require.False(t, IsStandard("go.uber.org/zap.New"))
+}
+
+func TestOriginsNameTheLinesThatStartGoroutines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		label, wait := NewLabel(), func() { time.Sleep(time.Second) }
+		_, _, line, _ := runtime.Caller(0)
+		go func() {
+			label.Apply(t.Context())
+			for range 2 {
+				go wait()
+			}
+			new(sync.WaitGroup).Go(func() { time.Sleep(time.Second) })
+		}()
+		synctest.Wait()
+		byCount := map[int]string{}
+		for origin, n := range label.Origins() {
+			byCount[n] = origin.Describe()
+		}
+		time.Sleep(time.Minute)
+		require.Len(t, byCount, 2)
+		require.Contains(t, byCount[2], fmt.Sprint("started at goroutines_test.go:", line+4))
+		require.Contains(t, byCount[1], fmt.Sprint("goroutines_test.go:", line+6))
+	})
 }

@@ -16,30 +16,31 @@ type Choices struct {
 }
 
 const (
-	shortRounds = 12
-	shortLength = 2 * time.Second
-	longLength  = 12 * time.Second // it exceeds the default retries of most clients
+	shortRounds   = 11
+	shortLength   = 2 * time.Second
+	longLength    = 12 * time.Second // it exceeds the default retries of most clients
+	blockedLength = 70 * time.Second // it exceeds the default rebalance timeouts of the Go clients
 )
 
 var (
 	steady     = Round{Input: Stream}
 	longRounds = []Round{
-		{Event: HungCall, Length: 5 * time.Minute},
 		{Event: Outage, Length: 5 * time.Minute, Input: Stream},
 		{Event: Quiet, Length: 15 * time.Minute},
+		{Event: HungCall, Length: 5 * time.Minute},       // caches have now expired
 		{Event: NewPartitions, Length: 21 * time.Minute}, // sarama can need two timers of 10 minutes
 	}
 )
 
 // Short returns the rounds of Churn. They have each condition and each event, and no pair twice.
 func Short(seed uint64, c Choices) []Round {
-	rounds := allPairs(rand.New(rand.NewPCG(seed, 1)), c, shortLength)
+	rounds := allPairs(rand.New(rand.NewPCG(seed, 1)), c, false)
 	return append(rounds[:min(len(rounds), shortRounds)], steady)
 }
 
 // Long returns the rounds of LongChurn. They have each pair once, and then the events that take minutes.
 func Long(seed uint64, c Choices) []Round {
-	rounds := append(allPairs(rand.New(rand.NewPCG(seed, 2)), c, shortLength, longLength), steady)
+	rounds := append(allPairs(rand.New(rand.NewPCG(seed, 2)), c, true), steady)
 	for _, r := range longRounds {
 		if slices.Contains(c.Events, r.Event) {
 			rounds = append(rounds, r)
@@ -49,7 +50,7 @@ func Long(seed uint64, c Choices) []Round {
 }
 
 // allPairs returns a round for each pair of a condition and an event, except the steady one.
-func allPairs(random *rand.Rand, c Choices, lengths ...time.Duration) (rounds []Round) {
+func allPairs(random *rand.Rand, c Choices, isLong bool) (rounds []Round) {
 	left, hasPeer := c.pairs(), false
 	random.Shuffle(len(left), func(i, j int) { left[i], left[j] = left[j], left[i] })
 	for len(left) > 0 {
@@ -59,14 +60,8 @@ func allPairs(random *rand.Rand, c Choices, lengths ...time.Duration) (rounds []
 		r := slices.MaxFunc(possible, func(a, b Round) int { return priority(a, rounds) - priority(b, rounds) })
 		left = slices.DeleteFunc(left, func(other Round) bool { return other == r })
 
-		r.Input, r.Lead = Input(random.IntN(3)), time.Duration(20+random.IntN(480))*time.Millisecond
-		r.Length = max(lengths[random.IntN(len(lengths))], c.MinLength)
-		r.IsPartial = random.IntN(3) == 0
-		r.IsRefusal = random.IntN(2) == 0 && slices.Contains(c.Refusals, r.Condition)
+		r = c.drawDetails(random, r, len(rounds), isLong)
 		isOpening := len(rounds) < openingRounds
-		if isOpening {
-			r.Input = Burst
-		}
 		if r.Event.endsPeer() { // there are more ends than starts, so b must sometimes return by itself
 			starts := count(left, func(r Round) bool { return r.Event == Start })
 			ends := count(left, func(r Round) bool { return r.Event.endsPeer() })
@@ -78,6 +73,29 @@ func allPairs(random *rand.Rand, c Choices, lengths ...time.Duration) (rounds []
 		rounds = append(rounds, r)
 	}
 	return rounds
+}
+
+// drawDetails completes the round with an index, which has its condition and its event.
+func (c Choices) drawDetails(random *rand.Rand, r Round, index int, isLong bool) Round {
+	r.Input, r.Lead = Input(random.IntN(3)), time.Duration(20+random.IntN(480))*time.Millisecond
+	r.Length = max(shortLength, c.MinLength)
+	r.IsPartial = random.IntN(3) == 0
+	r.IsRefusal = random.IntN(2) == 0 && slices.Contains(c.Refusals, r.Condition)
+	r.IsStall = r.Condition == SlowCalls && (r.IsPartial || random.IntN(2) == 0)
+	switch blocksWork := r.Condition == FailingWrites || r.Condition == FailingCalls; {
+	case index == 0: // the queues of the service are full when it loses partitions
+		r.Input, r.IsPartial, r.IsStall = Stream, false, r.Condition == SlowCalls
+	case index < openingRounds:
+		r.Input = Burst
+	case isLong && blocksWork && r.Event == Start:
+		r.Input, r.IsPartial, r.Length = Stream, false, blockedLength
+	case isLong && random.IntN(2) == 0:
+		r.Length = max(r.Length, longLength)
+	}
+	if r.Input == Stream && r.Condition != Healthy { // a stream needs time to pile up
+		r.Lead += c.MinLength + time.Second
+	}
+	return r
 }
 
 func (c Choices) pairs() (pairs []Round) {

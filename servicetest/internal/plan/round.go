@@ -18,6 +18,7 @@ type Round struct {
 
 	IsPartial bool // the condition affects only some requests or calls
 	IsRefusal bool // a failure is an error response, and not a lost connection
+	IsStall   bool // a slow call lasts until the condition ends
 	Returns   bool // after a stop or a crash, instance b starts again when the condition has ended
 }
 
@@ -113,7 +114,7 @@ func (r Round) String() string {
 		text += ", and " + eventTexts[r.Event].whole
 	}
 	if r.Condition != Healthy {
-		text += fmt.Sprintf(", during %s of %s%s", r.Length, r.Condition, r.detail())
+		text += fmt.Sprintf(", during %s of %s%s", (r.Lead + r.Length).Round(time.Second), r.Condition, r.detail())
 	}
 	if r.Returns {
 		text += `; then "b" was started again`
@@ -131,11 +132,10 @@ func (r Round) detail() string {
 		return " (" + which + " was refused)"
 	case r.Condition.IsFailure():
 		return " (" + which + " lost its connection)"
-	case r.HoldsCall():
+	case r.IsStall && !r.IsPartial:
+		return " (each was held)"
+	case r.IsStall:
 		return ` (one of "a" was held)`
 	}
 	return ""
 }
-
-// HoldsCall reports whether one call lasts as long as the round.
-func (r Round) HoldsCall() bool { return r.Event == HungCall || (r.Condition == SlowCalls && r.IsPartial) }

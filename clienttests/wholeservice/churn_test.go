@@ -1,0 +1,211 @@
+//go:build long
+
+package wholeservice
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/external"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+// A worker is a relay that keeps state between events. Its zero value is correct.
+type worker struct {
+	onRevoke    func(ctx context.Context, p *fakekafka.Process, count int32)
+	options     []kgo.Opt
+	calls       bool
+	callTimeout time.Duration
+	breaker     time.Duration // it parks all input for this time after a failed call
+	retries     int           // of input 5, in the topic "retry"
+	backoff     time.Duration // of those
+
+	// The bugs.
+	staysPaused                     bool // a revoked partition
+	panicsAtReturn, repeatsAtReturn bool // of a partition
+	commitsWhenIdle                 bool
+	endsWhenIdle                    bool // after ten minutes
+	idleError                       error
+}
+
+// onlyDeployments leaves the rounds in which instance b starts or stops.
+var onlyDeployments = []string{"Zombie", "BrokerRestart", "BrokenWrites", "Faults"}
+
+func (w worker) skipping(subtests ...string) func(*testing.T, *servicetest.Service) {
+	return func(_ *testing.T, s *servicetest.Service) {
+		s.Churn, s.Skip, s.Options = true, subtests, append(s.Options, fakekafka.Topic("retry", 1))
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App { return k.Go(name, w.run) }
+	}
+}
+
+func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
+	var revokes atomic.Int32
+	var hasReturned atomic.Bool
+	cl, err := kgo.NewClient(append(relay{}.options(p, nil), append(w.options, kgo.ConsumeTopics("in", "retry"),
+		kgo.OnPartitionsRevoked(func(_ context.Context, cl *kgo.Client, revoked map[string][]int32) {
+			if len(revoked) > 0 && revokes.Add(1) > 0 && w.onRevoke != nil {
+				w.onRevoke(ctx, p, revokes.Load())
+			}
+			if w.staysPaused {
+				cl.PauseFetchPartitions(revoked)
+			}
+		}),
+		kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, added map[string][]int32) {
+			hasReturned.CompareAndSwap(false, len(added) > 0 && revokes.Load() > 0)
+		}))...)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	patience := 10 * time.Minute
+	if w.commitsWhenIdle {
+		patience = time.Second
+	}
+	var parksUntil time.Time
+	for ctx.Err() == nil {
+		poll, cancel := context.WithTimeout(ctx, patience)
+		records, isIdle := cl.PollFetches(poll).Records(), errors.Is(poll.Err(), context.DeadlineExceeded)
+		cancel()
+		switch {
+		case isIdle && w.endsWhenIdle:
+			return w.idleError
+		case w.panicsAtReturn && hasReturned.Load():
+			panic("the partition is closed")
+		case w.repeatsAtReturn && hasReturned.Load():
+			records = append(records, records...)
+		}
+		for w.calls && len(records) > 0 && time.Now().After(parksUntil) && w.call(p) != nil && p.Context().Err() == nil {
+			parksUntil = time.Now().Add(w.breaker)
+			time.Sleep(time.Second / 2)
+		}
+		if err := cl.ProduceSync(p.Context(), w.results(records, time.Now().Before(parksUntil))...).FirstErr(); err != nil {
+			return err
+		}
+		if isIdle || !w.commitsWhenIdle {
+			_ = cl.CommitUncommittedOffsets(p.Context()) // the next commit makes up for a failure
+		}
+	}
+	return nil
+}
+
+func (w worker) call(p *fakekafka.Process) error {
+	client := http.Client{Transport: external.RoundTripper(p, "api", respondsOK{}), Timeout: w.callTimeout}
+	resp, err := client.Get("http://api.invalid/")
+	if err != nil {
+		return err
+	}
+	return resp.Body.Close()
+}
+
+func (w worker) results(records []*kgo.Record, parks bool) (results []*kgo.Record) {
+	for _, r := range records {
+		isRetry := r.Topic == "retry"
+		if (isRetry && r.Offset < int64(w.retries)) || (!isRetry && w.retries > 0 && string(r.Value) == "5") {
+			time.Sleep(w.backoff)
+			results = append(results, &kgo.Record{Topic: "retry", Value: r.Value})
+		}
+		switch {
+		case isRetry:
+		case parks:
+			results = append(results, &kgo.Record{Topic: "dead", Key: r.Key, Value: r.Value})
+		default:
+			results = append(results, &kgo.Record{Topic: "out", Key: r.Key, Value: fmt.Appendf(nil, `{"n":%s}`, r.Value)})
+		}
+	}
+	return results
+}
+
+func leakGoroutine(ctx context.Context, _ *fakekafka.Process, _ int32) { go pause(ctx, 100*time.Hour) }
+
+func leakConnection(_ context.Context, p *fakekafka.Process, _ int32) {
+	if conn, err := net.Dial("tcp", p.Bootstrap()); err == nil {
+		p.Cleanup(func() { _ = conn.Close() })
+	}
+}
+
+// growPools has one pool with a limit, and one with an idle timeout.
+func growPools(ctx context.Context, _ *fakekafka.Process, count int32) {
+	if count < 20 {
+		go func() { <-ctx.Done() }()
+	}
+	go pause(ctx, time.Hour)
+}
+
+const (
+	short, long = "^Churn", "LongChurn"
+	forever     = 1 << 30
+)
+
+// churnRuns need virtual time.
+var churnRuns = []run{
+	{name: "a timeout, a circuit breaker and limited retries", only: "Churn", not: `risk:`,
+		change: worker{calls: true, callTimeout: 10 * time.Second, breaker: 20 * time.Second, retries: 3}.skipping()},
+	{name: "pools", only: long, change: worker{onRevoke: growPools}.skipping(onlyDeployments...)},
+	{name: "risks that take minutes", only: long,
+		change: worker{calls: true, options: []kgo.Opt{kgo.MetadataMaxAge(time.Hour)}}.skipping("ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites"),
+		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in`}},
+	{name: "circles", only: short, change: worker{retries: forever, backoff: time.Second / 5}.skipping(), want: []string{`risk: .*circling in topic retry`}},
+	{name: "circles without a backoff", only: long, change: worker{retries: forever}.skipping(), want: []string{`risk: .*circling in topic retry.*cannot check`}},
+
+	{name: "stays paused", only: short, fails: true, change: worker{staysPaused: true}.skipping(),
+		want: []string{anInput + `has no output`, `event: in round 2 of seed 1, `, `earlier rounds:\s+1 start with slow writes\n`}},
+	{name: "panics at a return, with a seed", only: short, fails: true, panics: true, want: []string{`the partition is closed`, `round 2 of seed 7`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			worker{panicsAtReturn: true}.skipping()(t, s)
+			s.Options = append(s.Options, fakekafka.Seed(7))
+		}},
+	{name: "keeps repeating", only: short, fails: true, change: worker{repeatsAtReturn: true}.skipping(), want: []string{`duplicate output, although nothing was disturbed for 1m`}},
+	{name: "keeps parking", only: short, fails: true, change: worker{calls: true, breaker: time.Hour}.skipping(),
+		want: []string{`risk: .*still parked valid input`, `it was parked, although`, `event: .*failing calls`}},
+	{name: "blocks a rebalance", only: long, fails: true, want: []string{`risk: .*did not complete a rebalance`, `expired without any fault`},
+		change: worker{options: []kgo.Opt{kgo.RebalanceTimeout(10 * time.Second), kgo.Balancers(kgo.RangeBalancer())},
+			onRevoke: func(ctx context.Context, _ *fakekafka.Process, _ int32) { pause(ctx, 11*time.Second) }}.skipping(onlyDeployments...)},
+	{name: "commits only when idle", only: short, fails: true, change: worker{commitsWhenIdle: true}.skipping(onlyDeployments...),
+		want: []string{anInput + `is not committed`, `event: .*input kept arriving, and nothing was disturbed`}},
+	{name: "exits when idle", only: long, fails: true, change: worker{endsWhenIdle: true}.skipping(onlyDeployments...),
+		want: []string{`"a" has finished by itself`, `event: .*no input had arrived for 15m`}},
+	{name: "fails when idle", only: long, fails: true, change: worker{endsWhenIdle: true, idleError: errors.New("watchdog")}.skipping(),
+		want: []string{`process "a": watchdog`, `event: .*no input had arrived for 15m`}},
+	{name: "leaks goroutines", only: "Churn", fails: true, change: worker{onRevoke: leakGoroutine}.skipping(),
+		want: []string{`PASS: TestWholeService/Churn`, `risk: instance "a" may leak goroutines`, `"a" leaks goroutines \(wholeservice.pause, started at churn_test.go:\d+\)`}},
+	{name: "leaks connections", only: long, fails: true, change: worker{onRevoke: leakConnection}.skipping(onlyDeployments...), want: []string{`"a" leaks broker connections`}},
+}
+
+func TestChurnInvariants(t *testing.T) {
+	if !faketime.Enabled {
+		t.Skip("it needs the build tag faketime")
+	}
+	checkAll(t, churnRuns)
+}
+
+var churnSeeds = flag.Uint64("churn-seeds", 1, "the number of seeds in TestChurnOfCorrectRelays")
+
+func TestChurnOfCorrectRelays(t *testing.T) {
+	if !faketime.Enabled {
+		t.Skip("it needs the build tag faketime")
+	}
+	for name, r := range map[string]relay{
+		"commits every 5 s": {autoCommits: true, latest: true},
+		"several members":   {extraMembers: 2},
+		"static, and parks": {static: true, parks: true},
+		"no member":         {standalone: true},
+		"KIP-848":           {kip848: true, hasInvalid: true},
+	} {
+		for seed := range *churnSeeds {
+			s := r.service()
+			s.Churn, s.Options = true, append(s.Options, fakekafka.Seed(seed+1), fakekafka.Brokers(1+int(seed%3)))
+			t.Run(fmt.Sprint(name, ", seed ", seed+1), func(t *testing.T) { servicetest.Run(t, s) })
+		}
+	}
+}
