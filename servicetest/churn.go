@@ -98,12 +98,12 @@ func (c *churner) play(rounds ...plan.Round) bool {
 			c.timeouts.Short += r.Length
 			c.timeouts.Long += r.Length
 		}
-		group, since, a := c.g.State(), c.k.Now(), c.apps["a"].Process()
+		group, news, a := c.g.State(), c.watchGroup(), c.apps["a"].Process()
 		mark := c.checker.Mark()
 		c.playRound(r)
 		c.catchUp(mark)
 		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
-			c.checkExpiries(r, group, since)
+			c.checkExpiries(r, group, news())
 		}
 		c.timeouts = timeouts
 		c.sample()
@@ -167,7 +167,9 @@ func (c *churner) catchUp(round verdict.Mark) {
 	c.sendWave(0)
 	began := time.Now()
 	for attempt := 0; len(c.noted) == 0; attempt++ {
-		if hasParked, _ := c.checker.FlawsSince(round); hasParked || attempt > 1 { // a few inputs may miss what is broken
+		hasParked, _ := c.checker.FlawsSince(round)
+		stillParks, _ := c.checker.FlawsSince(mark)
+		if (hasParked || attempt == 2) && !stillParks { // a few inputs may miss a breaker, or a partition
 			c.input.Send(c.profile.backlog())
 			c.awaitResults()
 		}

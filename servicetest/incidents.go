@@ -26,13 +26,13 @@ const (
 
 // startPeer starts instance b, and waits until instance a has learned of the rebalance.
 func (b *testbed) startPeer() {
-	since := b.k.Now()
+	news := b.watchGroup()
 	isNews := func(e fakekafka.Event) bool {
 		showsRebalance := e.Kind == groups.EventToldToRebalance || e.Kind == groups.EventToldToRevoke || e.Kind == groups.EventRejoined
-		return showsRebalance && e.ClientID == "a" && !e.At.Before(since)
+		return showsRebalance && e.ClientID == "a"
 	}
 	b.restart("b")
-	b.linger(b.profile.startup+heartbeatTime, func() bool { return slices.ContainsFunc(b.g.History(), isNews) })
+	b.linger(b.profile.startup+heartbeatTime, func() bool { return slices.ContainsFunc(news(), isNews) })
 }
 
 // crash keeps an instance down, and skips its timeouts.

@@ -74,8 +74,10 @@ func (c *churner) checkLeaks() {
 			}
 		}
 	}
-	if len(suspects) > 0 && min(len(suspects[0].Rises), c.latest().Counts[suspects[0].Resource]) >= manyRises {
-		c.logSuspect(suspects[0].Resource, fmt.Sprintf("their number grew in %d rounds, but did not keep growing when the test repeated some of them", len(suspects[0].Rises)))
+	for _, s := range suspects { // the connections grow again after each outage
+		if s.Resource != growth.Connections && min(len(s.Rises), c.latest().Counts[s.Resource]) >= manyRises {
+			c.logSuspect(s.Resource, fmt.Sprintf("their number grew in %d rounds, but did not keep growing when the test repeated some of them", len(s.Rises)))
+		}
 	}
 }
 

@@ -91,10 +91,10 @@ func (c *churner) playIncident(r plan.Round) {
 
 // checkExpiries checks that instance a has answered the rebalances of a deployment in time. before is the
 // group at the start of the round. A service may wait for its failing work by design.
-func (c *churner) checkExpiries(r plan.Round, before fakekafka.GroupState, since time.Time) {
-	for _, e := range c.g.History() {
+func (c *churner) checkExpiries(r plan.Round, before fakekafka.GroupState, events []fakekafka.Event) {
+	for _, e := range events {
 		wasWorking := func(m fakekafka.MemberState) bool { return m.ID == e.Member && len(m.Owned) > 0 }
-		if e.Kind != groups.EventExpired || e.At.Before(since) || !slices.ContainsFunc(display.MembersNamed(before, "a"), wasWorking) {
+		if e.Kind != groups.EventExpired || !slices.ContainsFunc(display.MembersNamed(before, "a"), wasWorking) {
 			continue
 		}
 		if r.Condition == plan.Healthy {

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
@@ -28,7 +29,7 @@ func TestReferenceHasTheRules(t *testing.T) {
 	}
 	for _, sub := range subtests {
 		name := "`" + sub.name + "`"
-		if sub.runner != noCluster {
+		if sub.runner != noCluster && !sub.isChurn {
 			add(name, sub.rules)
 		}
 		if sub.withCall != nil {
@@ -50,6 +51,31 @@ func TestSeverityOfADuplicateAfterALostResponse(t *testing.T) {
 	require.Equal(t, harmless, severityFor(Service{Strict: true}))
 	require.Equal(t, risky, severityFor(Service{ExactlyOnce: true}))
 	require.Equal(t, failing, severityFor(Service{ExactlyOnce: true, Strict: true}))
+}
+
+func TestALateFindingHasTheRulesOfItsRound(t *testing.T) {
+	b := testbed{conditions: conditions{service: Service{ExactlyOnce: true}, rules: incidentRules}}
+	rounds := []plan.Round{{Event: plan.Crash}, {Event: plan.Election}, {Condition: plan.FailingWrites}, {Condition: plan.SlowCalls, IsStall: true}}
+	for i, round := range rounds {
+		b.past = append(b.past, pastRules{rulesOfRound(round), i + 1})
+	}
+	for kind, want := range map[verdict.Kind][]severity{
+		verdict.Lost:      {failing, failing, failing, failing},
+		verdict.Duplicate: {failing, failing, risky, harmless},
+		verdict.Reordered: {failing, harmless, harmless, harmless},
+	} {
+		for i, round := range rounds {
+			require.Equal(t, want[i], b.severityOf(verdict.Finding{Kind: kind, Input: &verdict.Input{Number: i}}), "%s: %s", kind, round)
+		}
+	}
+}
+
+func TestChurnNeedsItsFieldAndFollowsSkip(t *testing.T) {
+	s := Service{Churn: true, Out: "out", Skip: []string{"Faults", "Zombie", "LongOutage"}}
+	require.Len(t, s.subtests(), len(new(Service).subtests())+2)
+	c := (&testbed{conditions: conditions{service: s, profile: profile{joins: true}}}).choices()
+	require.Equal(t, []plan.Condition{plan.SlowCommits, plan.SlowWrites, plan.FailingWrites}, c.Conditions)
+	require.Equal(t, []plan.Event{plan.Start, plan.Stop, plan.Election, plan.Restart, plan.Quiet, plan.NewPartitions}, c.Events)
 }
 
 func TestOnlyAnInstanceThatStillFailsIsACause(t *testing.T) {

@@ -170,7 +170,11 @@ var churnRuns = []run{
 		want: []string{`risk: .*still parked valid input`, `it was parked, although`, `event: .*failing calls`}},
 	{name: "blocks a rebalance", only: long, fails: true, want: []string{`risk: .*did not complete a rebalance`, `expired without any fault`},
 		change: worker{options: []kgo.Opt{kgo.RebalanceTimeout(10 * time.Second), kgo.Balancers(kgo.RangeBalancer())},
-			onRevoke: func(ctx context.Context, _ *fakekafka.Process, _ int32) { pause(ctx, 11*time.Second) }}.skipping(onlyDeployments...)},
+			onRevoke: func(ctx context.Context, p *fakekafka.Process, count int32) {
+				if p.Name() == "a" && count%3 == 1 {
+					pause(ctx, 11*time.Second)
+				}
+			}}.skipping(onlyDeployments...)},
 	{name: "commits only when idle", only: short, fails: true, change: worker{commitsWhenIdle: true}.skipping(onlyDeployments...),
 		want: []string{anInput + `is not committed`, `event: .*input kept arriving, and nothing was disturbed`}},
 	{name: "exits when idle", only: long, fails: true, change: worker{endsWhenIdle: true}.skipping(onlyDeployments...),

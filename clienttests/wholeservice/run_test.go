@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -146,11 +147,11 @@ var runs = []run{
 	{name: "accepted slow stop", only: "LongOutage", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(2*time.Minute))
 	}},
-	{name: "churn, with TLS, brokers and a data directory", relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: 1,
+	{name: "churn, with TLS, brokers and a data directory", relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: map[bool]int{false: 1}[faketime.Enabled],
 		change: func(t *testing.T, s *servicetest.Service) {
-			s.Churn, s.Skip = true, []string{"LongChurn"}
+			s.Churn = true
 			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
-		}, want: []string{`PASS: TestWholeService/Churn`}},
+		}, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime|PASS: TestWholeService/LongChurn`}},
 	{name: "held calls", change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
 	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
