@@ -25,7 +25,7 @@ func TestWatermillService(t *testing.T) {
 		Start: func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
 			return k.Exec(name, func(*fakekafka.Process) *exec.Cmd { return exec.Command(filepath.Join(dir, "watermill")) })
 		},
-		Group: "shipping", In: "orders", Out: "out",
+		Group: "shipping", In: "orders", Out: "out", Churn: true,
 		Input:  order,
 		Output: func(i int) []fakekafka.Record { return []fakekafka.Record{order(i)} },
 	})

@@ -1,4 +1,4 @@
-// Package shapes has four small services that share one consumer loop. They write to a database,
+// Package shapes has small services that share one consumer loop. They write to a database,
 // call an HTTP API, read Avro, and use several topics. docs/test-your-service.md explains their
 // tests.
 package shapes

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/twmb/avro"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -13,20 +14,40 @@ import (
 // Notify posts the value of each record of the topic alerts to a URL.
 func Notify(ctx context.Context, brokers, url string, client *http.Client) error {
 	return consume(ctx, brokers, "notifier", []string{"alerts"}, func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error) {
-		req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(r.Value))
-		if err != nil {
-			return nil, err
+		return nil, post(ctx, client, url, r.Value)
+	})
+}
+
+// NotifyLater is like Notify, but moves an alert whose request has failed to the topic alerts-retry. It
+// tries again a second later.
+func NotifyLater(ctx context.Context, brokers, url string, client *http.Client) error {
+	return consume(ctx, brokers, "notifier", []string{"alerts", "alerts-retry"}, func(ctx context.Context, r *kgo.Record) ([]*kgo.Record, error) {
+		if r.Topic == "alerts-retry" {
+			time.Sleep(time.Until(r.Timestamp.Add(time.Second)))
 		}
-		resp, err := client.Do(req)
-		if err != nil {
-			return nil, err
-		}
-		defer resp.Body.Close()
-		if resp.StatusCode != http.StatusOK {
-			return nil, errors.New(resp.Status)
+		if post(ctx, client, url, r.Value) != nil {
+			return []*kgo.Record{{Topic: "alerts-retry", Key: r.Key, Value: r.Value}}, nil
 		}
 		return nil, nil
 	})
+}
+
+func post(ctx context.Context, client *http.Client, url string, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
 }
 
 // SignupSchema is the Avro schema of the topic signups.
