@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/exitnote"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/growth"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -23,6 +24,9 @@ type churner struct {
 	outages  int
 	risks    []string // the formats of those that were logged
 }
+
+// longestTimer exceeds the usual idle timeouts and delays of retries.
+const longestTimer = 65 * time.Minute
 
 func shortChurn(b *testbed) {
 	c := startChurn(b)
@@ -101,6 +105,7 @@ func (c *churner) play(rounds ...plan.Round) bool {
 		group, news, a := c.g.State(), c.watchGroup(), c.apps["a"].Process()
 		mark := c.checker.Mark()
 		c.playRound(r)
+		c.awaitRetries()
 		c.catchUp(mark)
 		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
 			c.checkExpiries(r, group, news())
@@ -157,6 +162,18 @@ func (c *churner) calm(whyOnce string) {
 	}
 	c.setRules(r)
 	c.checker.Calm()
+}
+
+// awaitRetries gives more time to a service that may have moved input to a retry topic. Repeated failures
+// can lead to one with a delay of minutes.
+func (c *churner) awaitRetries() {
+	limit, isHandled := c.timeouts.Long, c.handledSoFar()
+	if faketime.Enabled {
+		limit = max(limit, longestTimer)
+	}
+	if len(c.observer.OtherTopics()) > 0 && !c.linger(time.Second, isHandled) {
+		c.rest(limit, func() bool { return isHandled() || c.floodedTopic() != "" })
+	}
 }
 
 // catchUp sends input until the service handles and commits it as usual. That may take several attempts,

@@ -67,12 +67,18 @@ func (c *churner) checkLeaks() {
 		if len(s.Rises) == 1 { // a leak would show in several of so many rounds
 			break
 		}
+		if c.growsWithKeys(s.Resource) {
+			continue
+		}
 		for _, rise := range s.Rises[:min(len(s.Rises), maxRises)] {
 			if facts, extra := c.repeat(s.Resource, rise, 2, 2, 4, 8, 16, 32); extra > 0 {
 				c.requireRelease(s.Resource, rise, facts, extra)
-				return
+				break
 			}
 		}
+	}
+	if len(c.noted) > 0 {
+		return
 	}
 	for _, s := range suspects { // the connections grow again after each outage
 		if s.Resource != growth.Connections && min(len(s.Rises), c.latest().Counts[s.Resource]) >= manyRises {
@@ -81,9 +87,21 @@ func (c *churner) checkLeaks() {
 	}
 }
 
+// growsWithKeys logs a resource that grows with each new key. The test cannot know how many keys exist.
+func (c *churner) growsWithKeys(r growth.Resource) bool {
+	keys, count := c.input.Keys(), c.latest().Counts[r]
+	c.play(plan.Round{Input: plan.Burst, Condition: plan.SlowCommits, Length: time.Second})
+	keys, count = c.input.Keys()-keys, c.latest().Counts[r]-count
+	grows := keys > 0 && count > keys/10
+	if grows {
+		c.logSuspect(r, fmt.Sprintf("their number grew by %d for %d new keys", count, keys))
+	}
+	return grows
+}
+
 // requireRelease waits for the idle timeouts of a resource, and fails the run unless it shrinks.
 func (c *churner) requireRelease(r growth.Resource, rise growth.Rise, facts string, extra int) {
-	peak, idle := c.latest().Counts[r], plan.Round{Event: plan.Quiet, Length: 65 * time.Minute}
+	peak, idle := c.latest().Counts[r], plan.Round{Event: plan.Quiet, Length: longestTimer}
 	if !c.play(idle) || c.latest().Counts[r] < peak-extra/4 {
 		return
 	}
@@ -96,6 +114,7 @@ func (c *churner) requireRelease(r growth.Resource, rise growth.Rise, facts stri
 // repeat plays the rounds of a rise again, in blocks of some repetitions. It returns by how much a
 // resource has grown, or 0 unless it has grown in each block.
 func (c *churner) repeat(r growth.Resource, rise growth.Rise, blocks ...int) (facts string, extra int) {
+	const largestPool = 2000
 	cycle := slices.DeleteFunc(slices.Clone(c.played[rise.From:rise.To]), func(r plan.Round) bool { return r.Event >= plan.HungCall })
 	switch needsPeer := c.samples[rise.From].State.HasPeer; {
 	case needsPeer && !c.hasPeer():
@@ -111,6 +130,9 @@ func (c *churner) repeat(r growth.Resource, rise growth.Rise, blocks ...int) (fa
 			return "", 0
 		}
 		times += n
+		if c.latest().Counts[r] > first.Counts[r]+largestPool {
+			break
+		}
 	}
 	var names []string
 	for _, round := range cycle {

@@ -71,7 +71,9 @@ func (c *churner) playIncident(r plan.Round) {
 	case plan.Crash:
 		c.crash("b")
 	case plan.Expiry:
-		defer c.expire("a")()
+		resume := c.expire("a")
+		defer resume()
+		defer time.AfterFunc(r.Length, resume).Stop()
 	case plan.Election:
 		c.electLeaders()
 	case plan.Restart:
@@ -182,6 +184,10 @@ func (c *churner) addPartitions(limit time.Duration) {
 	if isRead() {
 		c.sendWave(heartbeatTime)
 		c.input.UseNewPartitions()
+		c.input.SendToAll(1)
+		if in := c.k.Topic(c.service.In); in.EndOffset(int32(first))+in.EndOffset(int32(first+1)) == 0 {
+			c.t.Log("servicetest: cannot check input in the new partitions, because Service.Input has no new key for them")
+		}
 	} else if !c.endsInFlood() {
 		c.logRisk("the service has not read the new partitions of %s within %s", c.service.In, limit)
 	}

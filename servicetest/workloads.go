@@ -55,7 +55,7 @@ func (b *testbed) whyNoneIsParked() string {
 	if b.checker.Summary().UnmatchedLetters > 0 {
 		return "none of them names or contains an input"
 	}
-	if others := b.evidence().OtherTopics; len(others) > 0 {
+	if others := b.observer.OtherTopics(); len(others) > 0 {
 		return "the service has written none; these other topics have records: " + textfmt.JoinFirst(others, textfmt.MaxItems)
 	}
 	return "the service has written none"

@@ -25,6 +25,7 @@ import (
 type worker struct {
 	onRevoke    func(ctx context.Context, p *fakekafka.Process, count int32)
 	options     []kgo.Opt
+	perKey      bool // each key has a goroutine
 	calls       bool
 	callTimeout time.Duration
 	breaker     time.Duration // it parks all input for this time after a failed call
@@ -73,6 +74,7 @@ func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
 		patience = time.Second
 	}
 	var parksUntil time.Time
+	keys := map[string]bool{}
 	for ctx.Err() == nil {
 		poll, cancel := context.WithTimeout(ctx, patience)
 		records, isIdle := cl.PollFetches(poll).Records(), errors.Is(poll.Err(), context.DeadlineExceeded)
@@ -84,6 +86,12 @@ func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
 			panic("the partition is closed")
 		case w.repeatsAtReturn && hasReturned.Load():
 			records = append(records, records...)
+		}
+		for _, r := range records {
+			if w.perKey && !keys[string(r.Key)] {
+				keys[string(r.Key)] = true
+				go func() { <-ctx.Done() }()
+			}
 		}
 		for w.calls && len(records) > 0 && time.Now().After(parksUntil) && w.call(p) != nil && p.Context().Err() == nil {
 			parksUntil = time.Now().Add(w.breaker)
@@ -152,6 +160,11 @@ var churnRuns = []run{
 	{name: "a timeout, a circuit breaker and limited retries", only: "Churn", not: `risk:`,
 		change: worker{calls: true, callTimeout: 10 * time.Second, breaker: 20 * time.Second, retries: 3}.skipping()},
 	{name: "pools", only: long, change: worker{onRevoke: growPools}.skipping(onlyDeployments...)},
+	{name: "a goroutine for each key", only: long, want: []string{`risk: .*may leak goroutines.* new keys`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			worker{perKey: true}.skipping(append(onlyDeployments, "ScaleOut", "Trickle")...)(t, s)
+			s.Input = func(i int) fakekafka.Record { return fakekafka.KV(fmt.Sprint(i/2%10_000), fmt.Sprint(i)) }
+		}},
 	{name: "risks that take minutes", only: long,
 		change: worker{calls: true, options: []kgo.Opt{kgo.MetadataMaxAge(time.Hour)}}.skipping("ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites"),
 		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in`}},

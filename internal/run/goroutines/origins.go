@@ -27,16 +27,19 @@ func (o Origin) Compare(other Origin) int {
 func (l Label) Origins() map[Origin]int {
 	counts := map[Origin]int{}
 	for _, g := range profile()[l] {
-		var entry, users runtime.Frame
+		var entry, callee, users runtime.Frame
 		for frames, more := runtime.CallersFrames(g.stack), true; more; {
 			var f runtime.Frame
 			f, more = frames.Next()
 			if !strings.HasPrefix(f.Function, "runtime.") {
-				entry = f
+				entry, callee = f, entry
 			}
 			if isUsers(f) {
 				users = f
 			}
+		}
+		if users.Func == nil && strings.HasSuffix(entry.Function, "/sarama.withRecover") { // it begins each goroutine of sarama
+			users = callee
 		}
 		o := Origin{entry: entry.Function}
 		if users.Func != nil && !isUsers(entry) {

@@ -121,11 +121,17 @@ func (o *Observer) Evidence() report.Evidence {
 	e.IsKafkaGo, e.AsksForCommitted = settings.IsKafkaGo, settings.AsksForCommitted
 	e.Notes, e.Extras = o.notes, o.store.extras
 	e.Fetches, e.Writers = o.Requests.snapshot()
+	e.OtherTopics = o.OtherTopics()
+	return e
+}
+
+// OtherTopics returns those that have records, but are not in the contract.
+func (o *Observer) OtherTopics() (names []string) {
 	for _, topic := range o.k.Topics() {
 		hasRecords := slices.ContainsFunc(topic.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 })
 		if hasRecords && o.cursors[topic.Name] == nil && !strings.HasPrefix(topic.Name, "_") {
-			e.OtherTopics = append(e.OtherTopics, topic.Name)
+			names = append(names, topic.Name)
 		}
 	}
-	return e
+	return names
 }

@@ -103,6 +103,9 @@ func (s *Sender) takeSeveral(n int) (inputs []verdict.Input) {
 // Next returns the number of the next input. All earlier ones were sent or omitted.
 func (s *Sender) Next() int { return s.next }
 
+// Keys returns the number of distinct keys so far.
+func (s *Sender) Keys() int { return len(s.keys) }
+
 // SendOptional sends an input that the service may skip, and returns its number.
 func (s *Sender) SendOptional() int {
 	in := s.take()
