@@ -16,7 +16,7 @@ import (
 // This file plays one round of a plan, up to the end of its condition.
 
 func (c *churner) playRound(r plan.Round) {
-	if r.IsSteady() {
+	if r.IsSteady() || r.Event == plan.Quiet {
 		c.sendWave(heartbeatTime) // each client has now noticed the previous round
 	}
 	c.begin(r)
