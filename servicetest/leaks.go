@@ -80,9 +80,12 @@ func (c *churner) checkLeaks() {
 	if len(c.noted) > 0 {
 		return
 	}
-	for _, s := range suspects { // the connections grow again after each outage
-		if s.Resource != growth.Connections && min(len(s.Rises), c.latest().Counts[s.Resource]) >= manyRises {
-			c.logSuspect(s.Resource, fmt.Sprintf("their number grew in %d rounds, but did not keep growing when the test repeated some of them", len(s.Rises)))
+	// Pools grow again after each restart, and connections after each outage.
+	isOld := func(r growth.Rise) bool { return c.samples[r.To].State.Incarnation != c.latest().State.Incarnation }
+	for _, s := range suspects {
+		rises := len(slices.DeleteFunc(s.Rises, isOld))
+		if s.Resource != growth.Connections && min(rises, c.latest().Counts[s.Resource]) >= manyRises {
+			c.logSuspect(s.Resource, fmt.Sprintf("their number grew in %d rounds, but did not keep growing when the test repeated some of them", rises))
 		}
 	}
 }
