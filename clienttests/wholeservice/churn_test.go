@@ -201,7 +201,7 @@ var churnRuns = []run{
 
 func TestChurnInvariants(t *testing.T) {
 	if !faketime.Enabled {
-		t.Skip("it needs the build tag faketime")
+		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
 	}
 	checkAll(t, churnRuns)
 }
@@ -210,7 +210,7 @@ var churnSeeds = flag.Uint64("churn-seeds", 1, "the number of seeds in TestChurn
 
 func TestChurnOfCorrectRelays(t *testing.T) {
 	if !faketime.Enabled {
-		t.Skip("it needs the build tag faketime")
+		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
 	}
 	for name, r := range map[string]relay{
 		"commits every 5 s": {autoCommits: true, latest: true},
