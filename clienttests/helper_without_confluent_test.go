@@ -17,3 +17,4 @@ func librdkafkaStoryClients() []storyClient         { return nil }
 func confluentWorkers() []workerKind                { return nil }
 func confluentReportKinds() []reportKind            { return nil }
 func confluentLifeKinds() []lifeKind                { return nil }
+func librdkafkaKilledKinds(string) []workerKind     { return nil }

@@ -54,7 +54,7 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 				}
 				var failed kafka.Error
 				if m, err := c.ReadMessage(20 * time.Millisecond); err == nil {
-					w.change(func() { w.seen[string(m.Value)]++ })
+					w.receive(m.Value)
 				} else if errors.As(err, &failed) && !failed.IsTimeout() {
 					w.reportError(errors.New(failed.Code().String())) // the full text has addresses
 				}

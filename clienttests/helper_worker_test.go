@@ -45,6 +45,14 @@ func (w *worker) change(f func()) {
 	}
 }
 
+// onReceive is called with each record's value, before the worker can commit it.
+var onReceive = func([]byte) {}
+
+func (w *worker) receive(value []byte) {
+	onReceive(value)
+	w.change(func() { w.seen[string(value)]++ })
+}
+
 // called records a callback with n partitions. It requires w.mu.
 func (w *worker) called(callback string, n int) {
 	w.calls = append(w.calls, fmt.Sprint(callback, " ", n))
@@ -114,7 +122,7 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 			defer close(done)
 			for ctx.Err() == nil {
 				fetches := cl.PollFetches(ctx)
-				fetches.EachRecord(func(r *kgo.Record) { w.change(func() { w.seen[string(r.Value)]++ }) })
+				fetches.EachRecord(func(r *kgo.Record) { w.receive(r.Value) })
 				if err := fetches.Err(); err != nil && ctx.Err() == nil {
 					w.reportError(err)
 				}
@@ -192,7 +200,7 @@ func (w *worker) readPartition(ctx context.Context, addr, topic string, gen *kaf
 		if err != nil {
 			break
 		}
-		w.change(func() { w.seen[string(m.Value)]++ })
+		w.receive(m.Value)
 		next = m.Offset + 1
 	}
 	if next >= 0 {
@@ -254,7 +262,7 @@ func (h watchingHandler) ConsumeClaim(s sarama.ConsumerGroupSession, c sarama.Co
 			if !ok {
 				return nil
 			}
-			h.w.change(func() { h.w.seen[string(m.Value)]++ })
+			h.w.receive(m.Value)
 			s.MarkMessage(m, "")
 		}
 	}

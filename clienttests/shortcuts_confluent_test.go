@@ -30,3 +30,11 @@ func librdkafkaStoryClients() []storyClient {
 		{name: "librdkafka KIP-848", start: unwired(rdWorker(kafka.ConfigMap{"group.protocol": "consumer"})), quick: []string{"join"}},
 	}
 }
+
+func librdkafkaKilledKinds(instance string) []workerKind {
+	return []workerKind{
+		{"librdkafka", rdWorker(nil)},
+		{"librdkafka KIP-848", rdWorker(kafka.ConfigMap{"group.protocol": "consumer"})},
+		{"librdkafka KIP-848 static", rdWorker(kafka.ConfigMap{"group.protocol": "consumer", "group.instance.id": instance})},
+	}
+}

@@ -9,7 +9,7 @@ type DiagnosisKind string
 const (
 	DiagnosisSimilarTopic       DiagnosisKind = diagnose.SimilarTopic       // an auto-created topic has nearly another's name
 	DiagnosisMissingTopic       DiagnosisKind = diagnose.MissingTopic       // a client wants a topic that does not exist
-	DiagnosisIdleMember         DiagnosisKind = diagnose.IdleMember         // a member of a stable group has no partitions
+	DiagnosisIdleMember         DiagnosisKind = diagnose.IdleMember         // a member of a stable group has no partitions, or a group waits for a disconnected member
 	DiagnosisUnassignedTopic    DiagnosisKind = diagnose.UnassignedTopic    // a stable group does not read a subscribed topic with records
 	DiagnosisOpenTransaction    DiagnosisKind = diagnose.OpenTransaction    // a long transaction blocks a read_committed consumer
 	DiagnosisSkippedRecords     DiagnosisKind = diagnose.SkippedRecords     // a group started after records that it never read

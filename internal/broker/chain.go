@@ -28,7 +28,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.Faults.Inject,
 		c.recoverPanic,
 		c.Processes.Track,
-	}, c.Authorizer.Protect(c.withinMemory(c.durable(c.dispatch))))
+	}, c.Authorizer.Protect(c.withFastRestart(c.withinMemory(c.durable(c.dispatch)))))
 	return func(cn *transport.Conn, frame []byte) error {
 		if cn.SASL != nil && cn.SASL.Raw() {
 			return c.Security.AuthenticateRaw(cn, frame)
@@ -47,6 +47,13 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 // so quotas and security do not apply.
 func (c *Cluster) scriptedChain() transport.Handler {
 	return transport.Chain([]transport.Stage{c.logRequest, c.Faults.Inject, c.Scripts.AwaitReactions, c.recoverPanic}, c.durable(c.dispatch))
+}
+
+func (c *Cluster) withFastRestart(next transport.Handler) transport.Handler {
+	if c.restarts == nil {
+		return next
+	}
+	return transport.Chain([]transport.Stage{c.restarts.Stage}, next)
 }
 
 func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (protocol.Response, error) {

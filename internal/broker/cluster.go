@@ -46,6 +46,7 @@ type Cluster struct {
 
 	options  Options
 	skipper  *coordinator.Skipper
+	restarts *coordinator.FastRestart // nil without Options.FastRestart
 	handlers *handlerTable
 	storage  *persist.Manager // nil without a data directory
 }
@@ -70,6 +71,9 @@ func New(o Options) (*Cluster, error) {
 	}
 	o.Guard.Add(c.Meta)
 	c.Runner.Go(c.Loop.Run)
+	if c.restarts != nil {
+		c.Runner.Go(c.restarts.Run)
+	}
 	if err := c.Servers.Accept(); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -124,6 +128,9 @@ func build(o Options) (_ *Cluster, err error) {
 		coordinator.Options{Release: o.Release, KafkaTimings: o.KafkaTimings, ColdStart: o.ColdStart, Config: o.Config, Assignors: o.Assignors},
 	)
 	c.Controls, c.skipper = coordinator.NewControls(c.Groups), coordinator.NewSkipper(c.Groups, c.Servers.DrainBeforeSkip)
+	if o.FastRestart {
+		c.restarts = coordinator.NewFastRestart(c.Groups)
+	}
 	if o.StableIDs {
 		// Producers outlive a restart. If two shared an ID, a batch could be dropped as a duplicate.
 		c.Txns.StartProducerIDsAt(time.Now().UnixMicro())

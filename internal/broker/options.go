@@ -65,6 +65,8 @@ type Options struct {
 	ColdStart bool
 	// KafkaTimings disables the shortcuts with which fakekafka is faster than Kafka.
 	KafkaTimings bool
+	// FastRestart ends the session of a killed member as soon as another client waits for it.
+	FastRestart bool
 	// InitialDelay, if not zero, replaces the shortcut's initial rebalance delay of classic groups.
 	InitialDelay time.Duration
 	Logger       *slog.Logger // nil discards

@@ -62,6 +62,9 @@ func (co *Groups) Absences(group string) (all Absences) {
 		for _, m := range s.Members {
 			co.detectAbsence(membership{group, m.ID}, false)
 		}
+		for _, d := range co.Awaited(s) { // the chart shows what a diagnosis reports
+			co.detectAbsence(membership{group, d.ID}, d.IsGone())
+		}
 	})
 	co.Loop.Inspect(func() {
 		all.NextEvent = co.Journal.NextEvent()
@@ -92,9 +95,9 @@ func (co *Groups) openAbsence(m membership) *Absence {
 	return nil
 }
 
-// detectAbsence begins an absence if the member is absent. A member that has expired has missed
-// heartbeats, however short its session was.
-func (co *Groups) detectAbsence(m membership, expired bool) {
+// detectAbsence begins an absence if the member is absent. isGone means that the member has expired
+// or was killed, so that it need not have missed two heartbeats.
+func (co *Groups) detectAbsence(m membership, isGone bool) {
 	clients := co.clients.Group(m.group)
 	c := connected(clients.Client(m.member))
 	if c == nil || c.disconnect.at.Load() == 0 || c.disconnect.absences[m] != nil {
@@ -104,7 +107,7 @@ func (co *Groups) detectAbsence(m membership, expired bool) {
 		return
 	}
 	from := time.Unix(0, c.disconnect.at.Load())
-	if !expired && !clients.MissesHeartbeats(time.Now(), m.member, co.Clock.Now().Sub(from)) {
+	if !isGone && !clients.MissesHeartbeats(time.Now(), m.member, co.Clock.Now().Sub(from)) {
 		return
 	}
 	if g, _ := co.ledger.Group(m.group); g.HasFetchConnection(m.member) {

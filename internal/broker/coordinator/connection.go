@@ -1,6 +1,9 @@
 package coordinator
 
 import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -18,6 +21,10 @@ type connClient struct {
 	subject string // see transport.Request.Subject
 
 	disconnect *disconnect
+
+	// These fields describe its latest request that reached a shard. They belong to the loop.
+	lastTicket  groups.Ticket
+	lastRequest time.Time // wall-clock time
 }
 
 // senderOf returns the client that sent a group request.

@@ -33,12 +33,14 @@ type Options struct {
 	Assignors    []assignors.ServerAssignor
 }
 
-// Pauser reports which clients a test has paused.
+// Pauser reports which clients a test has paused or disturbed.
 type Pauser interface {
 	// Paused reports whether a client's requests of one API are blocked at a broker.
 	Paused(client string, broker int32, key wire.Key) bool
 	// PauseOf returns a function that waits out the request's pause, or nil if it has none.
 	PauseOf(*transport.Request) (wait func() error)
+	// LastFault returns the wall-clock time at which a rule or a pause last acted on a client.
+	LastFault(client string) time.Time
 }
 
 // Observer follows the group coordinator on behalf of members that run inside the broker. All

@@ -99,6 +99,9 @@ func (co *Groups) dispatch(sh *shard, group string, w *waitingRequest) {
 	sh.waiting[w.Ticket] = w
 	co.dirty[sh.partition] = struct{}{}
 	co.endAbsenceByRequest(&w.Request)
+	if c := connected(w.Sender); c != nil {
+		c.lastTicket, c.lastRequest = w.Ticket, time.Now()
+	}
 	co.clients.Group(group).Dispatched(time.Now(), sh, &w.Request)
 	recordRequest(co.ledger, &w.Request, now)
 	cmd := groups.Command{Ticket: w.Ticket, Client: w.client, Request: w.Body}

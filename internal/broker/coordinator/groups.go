@@ -32,6 +32,7 @@ type Groups struct {
 	coldStart coldStart
 
 	onHeartbeat func(group string) // may be nil
+	fastRestart bool               // set before the loop starts
 
 	shards map[int32]*shard
 	order  []*shard // by ascending partition
@@ -65,6 +66,9 @@ type shard struct {
 	waiting   map[groups.Ticket]*waitingRequest
 	seed      idSource  // the source of random
 	random    rand.Rand // used only by this shard
+
+	loadedAt    time.Time     // wall-clock time
+	loadedAfter groups.Ticket // the last one that was issued before that
 }
 
 // Writable implements members.Shard.
@@ -206,6 +210,7 @@ func (co *Groups) unload(now time.Time, sh *shard, moved bool) {
 // load replays the partition's log into a fresh shard.
 func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
+	sh.loadedAt, sh.loadedAfter = time.Now(), co.tickets
 	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{

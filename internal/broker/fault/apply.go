@@ -189,6 +189,7 @@ func (in *Injector) userObserve(rule *Rule, call *Call) {
 
 // noteRule records in the history what a rule did to a request.
 func (in *Injector) noteRule(rule *Rule, r *transport.Request, what string) {
+	in.affected.note(r)
 	in.Journal.PostIn(cmp.Or(rule.Scope.prefix(), r.Session.Scope()), model.Event{
 		Kind: journal.EventFault, Group: wire.GroupOf(r.Body), ClientID: r.ClientID,
 		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",

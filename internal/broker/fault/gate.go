@@ -75,6 +75,7 @@ func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave 
 // wait blocks a request until the gate opens. With DropRequest, the connection reads one frame
 // ahead meanwhile to detect a disconnect.
 func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
+	g.in.affected.note(r)
 	// Set this before enter notifies the waits, or they would see the client as still busy.
 	r.Session.Blocked.Begin(r.Key, transactionalIDs(r.Body))
 	r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: g.Name})

@@ -49,6 +49,8 @@ type Injector struct {
 	pauses pauses
 	delays delays
 	scoped atomic.Bool // the cluster has had a scope
+
+	affected affected
 }
 
 // New returns an injector without rules or pauses.

@@ -25,6 +25,11 @@ type ClientKey struct {
 	Scope   string // the prefix of the scope whose names it uses, or ""
 }
 
+func (key ClientKey) bounded() ClientKey {
+	key.Name, key.Scope = display.Bounded(key.Name), display.Bounded(key.Scope)
+	return key
+}
+
 // ClientError describes the responses of one API with one error code for one resource. The other
 // fields are those of the latest.
 type ClientError struct {
@@ -62,7 +67,7 @@ type Client struct {
 
 // Connect returns a connection's entry. The caller passes it to Disconnect when it is done.
 func (cs *Clients) Connect(key ClientKey) *Client {
-	key.Name, key.Scope = display.Bounded(key.Name), display.Bounded(key.Scope)
+	key = key.bounded()
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	if cs.byKey == nil {
@@ -99,6 +104,14 @@ func (cs *Clients) Disconnect(c *Client) {
 		delete(cs.byKey, cs.disconnected[0].key)
 		cs.disconnected = slices.Delete(cs.disconnected, 0, 1)
 	}
+}
+
+// IsConnected reports whether a client has a connection on which it has sent a request.
+func (cs *Clients) IsConnected(key ClientKey) bool {
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	c := cs.byKey[key.bounded()]
+	return c != nil && c.connections > 0
 }
 
 // NoteError records a response with an error.

@@ -68,6 +68,7 @@ type Group struct {
 	admission   admission
 	expectation expectation
 	history     history
+	newcomer    Newcomer
 	effects     []Effect // of the current call
 }
 
@@ -153,6 +154,9 @@ func (g *Group) Arrived(wall time.Time, sh Shard, req *Request) (Verdict, []Effe
 func (g *Group) Dispatched(wall time.Time, sh Shard, req *Request) {
 	controls := g.controls()
 	req.expected, req.fenced = controls.Expect.Waits(), controls.Fenced[req.member()]
+	if isFirstJoin(req) {
+		g.newcomer = Newcomer{req.Sender.ID, wall}
+	}
 	if commit, ok := req.Body.(*kmsg.TxnOffsetCommitRequest); ok {
 		if r := g.joined[commit.MemberID]; r != nil && r.isPaced() {
 			r.pace.outOfTurn = true // franz-go follows it with an extra heartbeat
@@ -214,6 +218,7 @@ func (t *Table) Observe(wall time.Time, sh Shard, ev *model.Event, from *Request
 			g.bind(ev.Member, from.Sender)
 		}
 		if from != nil && ev.Kind == model.EventJoined {
+			g.newcomer = Newcomer{from.Sender.ID, wall}
 			g.noteJoin(ev, from)
 		}
 	case model.EventGeneration, model.EventTarget:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"log/slog"
 	"net"
 	"runtime"
 	"sync"
@@ -75,6 +74,8 @@ type Conn struct {
 	done               <-chan struct{} // closed by Close, which ends all waits for this connection
 	reason             concurrent.Pointer[string]
 	dropped            concurrent.Pointer[time.Time] // see DroppedAt
+	closed             concurrent.Pointer[time.Time] // see ClosedAt
+	cutOff             atomic.Bool                   // see WasCutOff
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -300,36 +301,6 @@ func (c *Conn) aheadReader() {
 func growStack() {
 	var frame [5 << 10]byte
 	runtime.KeepAlive(&frame)
-}
-
-// Close closes the connection, and logs and records why. Only the first call has an effect.
-func (c *Conn) Close(why string) { c.close(why, false) }
-
-// CloseForClient is Close for a connection whose client has closed its end.
-func (c *Conn) CloseForClient() { c.close("the client closed it", true) }
-
-// DroppedAt returns the wall-clock time at which the broker closed the connection. It is zero if
-// the connection is open, or if the client closed it first.
-func (c *Conn) DroppedAt() time.Time {
-	if at := concurrent.Load(&c.dropped); at != nil {
-		return *at
-	}
-	return time.Time{}
-}
-
-func (c *Conn) close(why string, byClient bool) {
-	c.closeOnce.Do(func() {
-		c.checkGivenUp() // a process that fails is cut off before the reader has seen its close
-		if !byClient {
-			concurrent.Store(&c.dropped, new(time.Now()))
-		}
-		concurrent.Store(&c.reason, &why)
-		c.cancel()
-		c.nc.Close()
-		if c.server.set.Log.Enabled(context.Background(), slog.LevelDebug) {
-			c.server.set.Log.Debug("connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", why)
-		}
-	})
 }
 
 func (c *Conn) ClientID() string {

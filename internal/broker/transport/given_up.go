@@ -53,6 +53,9 @@ func (c *Conn) noteGivenUp() {
 	if !d.holdsRequest() || !c.IsOpen() {
 		return
 	}
+	if d.Kind == ByRule {
+		c.cutOff.Store(true)
+	}
 	ns.givenUp.mu.Lock()
 	defer ns.givenUp.mu.Unlock()
 	isKnown := c.delay.givenUp

@@ -30,17 +30,19 @@ func (c Cluster) currentFindings() (all []Finding) {
 	return slices.Concat(all, c.createdByMistake(""), c.blockedConsumers())
 }
 
-// findings returns the first few unassigned topics, subscriptions to missing topics and members
-// without partitions.
+// findings returns the first few disconnected members, unassigned topics, subscriptions to missing
+// topics and members without partitions.
 func (g Group) findings() (all []Finding) {
 	var s groups.State
+	var waits bool
 	g.Broker.Loop.Inspect(func() {
 		s, _ = g.Broker.Groups.State(g.id)
 		s = g.Broker.Groups.Visible(s)
-		all = g.unassigned(s)
+		all, waits = g.awaited(s)
+		all = append(all, g.unassigned(s)...)
 	})
-	// An unassigned topic already explains why members have no partitions.
-	reportIdle := groupstate.Settled(s) && len(all) == 0
+	// A disconnected member or an unassigned topic already explains why members have no partitions.
+	reportIdle := groupstate.Settled(s) && len(all) == 0 && !waits
 	for _, m := range s.Members {
 		add := func(kind, topic, problem string) {
 			f := Finding{Kind: kind, Group: display.Bounded(g.id), Topic: topic, ClientID: display.Bounded(m.ClientID)}

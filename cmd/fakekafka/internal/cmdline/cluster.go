@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -20,6 +21,7 @@ type clusterFlags struct {
 	racks, memory string
 	maxMemory     int64 // the value of memory
 	timings       bool
+	fastRestart   bool
 }
 
 func (f *Flags) registerCluster(fs *flag.FlagSet) {
@@ -29,6 +31,7 @@ func (f *Flags) registerCluster(fs *flag.FlagSet) {
 	fs.StringVar(&f.spec.Version, "kafka-version", "", "use the APIs, features and settings of this Apache Kafka `release`, from 2.8 to 4.4 (default 4.3)")
 	fs.StringVar(&f.cluster.memory, "max-memory", "", "drop the oldest records when all topics together exceed this `size`, such as 512m or 2g (default: no limit)")
 	fs.BoolVar(&f.cluster.timings, "kafka-timings", false, "use Kafka's delays, so that rebalances take seconds instead of milliseconds")
+	fs.BoolVar(&f.cluster.fastRestart, "fast-restart", false, "let a restarted consumer work at once, instead of after the session timeout of the killed one")
 	fs.Func("max-fetch-wait", "longest `duration` that an empty fetch waits; 0 waits as long as the client asks (default 50ms for clients that fetch again, or 0 with -kafka-timings)", func(s string) error {
 		d, err := time.ParseDuration(s)
 		if err != nil || d != 0 && d < time.Millisecond {
@@ -57,6 +60,9 @@ func (f *clusterFlags) addTo(spec *clusterspec.Spec) (err error) {
 	}
 	if f.timings {
 		spec.Extra = append(spec.Extra, fakekafka.KafkaTimings())
+	}
+	if f.fastRestart {
+		spec.Extra = append(spec.Extra, core.Set(func(o *core.Options) { o.Broker.FastRestart = true }))
 	}
 	if f.memory != "" {
 		if f.maxMemory, err = parseSize(f.memory); err != nil {

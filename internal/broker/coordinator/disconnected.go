@@ -1,0 +1,94 @@
+package coordinator
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// This file tells a member whose process was killed from one that may reconnect. Diagnoses, the
+// chart and FastRestart use the result. All functions run on the loop.
+
+// reconnectGrace is the wall-clock time that a client gets to replace a connection that it has
+// closed. kafka-go does that in every rebalance.
+const reconnectGrace = time.Second
+
+// Disconnection says why a member has no connection to its coordinator.
+type Disconnection uint8
+
+// The values of Disconnection.
+const (
+	ClosedAll       Disconnection = iota // its client has closed all of its connections
+	OtherConnection                      // its client still has another connection
+	CutOff                               // by a fault, a pause, or a broker that has stopped
+)
+
+// Disconnected is a member without a connection to its coordinator.
+type Disconnected struct {
+	groups.MemberState
+	Why   Disconnection
+	Since time.Time // wall-clock time
+}
+
+// IsGone reports whether the member's process has probably ended.
+func (d Disconnected) IsGone() bool {
+	return d.Why == ClosedAll && time.Since(d.Since) >= reconnectGrace
+}
+
+// Awaited returns the disconnected members that another client waits for. That client has asked to
+// join since the disconnect, or is a member in a rebalance.
+func (co *Groups) Awaited(s groups.State) []Disconnected {
+	newcomer := co.clients.Group(s.ID).LastNewcomer()
+	all := co.disconnected(s, newcomer.ClientID)
+	if len(all) == 0 || (!groupstate.Settled(s) && co.anyHeartbeats(s)) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(d Disconnected) bool { return !newcomer.At.After(d.Since) })
+}
+
+func (co *Groups) anyHeartbeats(s groups.State) bool {
+	return slices.ContainsFunc(s.Members, func(m groups.MemberState) bool { return co.Status(s.ID, m.ID).Heartbeats() })
+}
+
+// disconnected returns a group's disconnected members, except those of supervised processes that
+// have ended. newcomer is the ID of the client that has asked to join last.
+func (co *Groups) disconnected(s groups.State, newcomer string) (all []Disconnected) {
+	sh, clients := co.shardNow(s.ID), co.clients.Group(s.ID)
+	usersOfID := map[string]int{newcomer: 1}
+	for _, m := range s.Members {
+		usersOfID[m.ClientID]++
+	}
+	for _, m := range s.Members {
+		client := clients.Client(m.ID)
+		// A negative epoch marks a static member that has left and plans to return.
+		if isOnlyInLog := client == nil && m.Epoch >= 0; isOnlyInLog {
+			all = append(all, Disconnected{m, CutOff, sh.loadedAt})
+		}
+		c := connected(client)
+		if c == nil || c.conn.IsOpen() || c.Link().Crashed {
+			continue
+		}
+		d := Disconnected{m, ClosedAll, c.conn.ClosedAt()}
+		hasOwnID := usersOfID[c.ID] == 1 && !clientprofile.IsDefaultClientID(c.ID)
+		deliveries, _ := co.ledger.Group(s.ID)
+		switch {
+		case co.isCutOff(sh, c):
+			d.Why = CutOff
+		case deliveries.HasFetchConnection(m.ID), hasOwnID && co.Journal.Clients.IsConnected(c.conn.ClientKey()):
+			d.Why = OtherConnection
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+// isCutOff reports whether the cluster may have caused a client's disconnect, or may keep it from
+// reconnecting.
+func (co *Groups) isCutOff(sh *shard, c *connClient) bool {
+	coordinatorChanged := c.lastTicket <= sh.loadedAfter
+	hadFaultSince := !co.pauser.LastFault(c.ID).Before(c.lastRequest)
+	return c.conn.WasCutOff() || c.Link().Paused || coordinatorChanged || hadFaultSince
+}

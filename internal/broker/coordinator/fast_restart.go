@@ -1,0 +1,167 @@
+package coordinator
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+// restartCheckInterval is how often FastRestart looks for members that a group waits for.
+const restartCheckInterval = 100 * time.Millisecond
+
+// sessionSkipped marks the shortcut in the timeline.
+const sessionSkipped = "its client has no connection left; -fast-restart skipped its session timeout"
+
+// FastRestart implements the flag -fast-restart. It ends the session and the open transactions of a
+// killed member as soon as another client waits for it. Its state belongs to the loop.
+type FastRestart struct {
+	co        *Groups
+	producers map[string][]*transport.Conn // the connections of each transactional ID
+}
+
+// NewFastRestart returns the shortcut. The caller adds Stage to the request chain and starts Run.
+func NewFastRestart(co *Groups) *FastRestart {
+	co.fastRestart = true
+	return &FastRestart{co: co, producers: map[string][]*transport.Conn{}}
+}
+
+// HasFastRestart reports whether NewFastRestart was called.
+func (co *Groups) HasFastRestart() bool { return co.fastRestart }
+
+// Run ends the sessions that groups wait for, until the cluster closes.
+func (f *FastRestart) Run() {
+	for eventloop.SleepUnless(restartCheckInterval, f.co.Runner.Done()) {
+		f.co.Loop.Do(func() {
+			for _, group := range f.co.clients.Occupied() {
+				f.endAwaited(group)
+			}
+			f.forgetProducers()
+		})
+	}
+}
+
+func (f *FastRestart) endAwaited(group string) {
+	isClosed := func(c *members.Client) bool { return !c.Link().Open }
+	if slices.ContainsFunc(f.co.clients.Group(group).Clients(), isClosed) {
+		s, _ := f.co.State(group)
+		f.endGone(group, f.co.Awaited(s))
+	}
+}
+
+// endGone ends the transactions and sessions of the members that are gone. Transactions come first,
+// so that the next owner of a partition finds no pending offsets.
+func (f *FastRestart) endGone(group string, disconnected []Disconnected) {
+	for _, d := range disconnected {
+		if d.IsGone() {
+			f.abortTransactions(group, d)
+			f.co.detectAbsence(membership{group, d.ID}, true)
+			f.evict(group, d.ID)
+		}
+	}
+}
+
+func (f *FastRestart) evict(group, member string) {
+	now, sh := f.co.Clock.Now(), f.co.shardNow(group)
+	effects, _ := sh.Evict(now, group, member, sessionSkipped) // if the log is read-only, the session continues
+	f.co.dirty[sh.partition] = struct{}{}
+	f.co.apply(now, sh, effects)
+}
+
+// Stage is the request stage that removes killed members before a join, and records which
+// connections have member IDs and transactions.
+func (f *FastRestart) Stage(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if joiner, isJoin := wire.JoinOf(r.Body); isJoin {
+		if err := f.beforeJoin(r, joiner); err != nil {
+			return nil, err
+		}
+	}
+	f.noteProducer(r)
+	resp, err := next(r)
+	if join, ok := resp.(*kmsg.JoinGroupResponse); ok && wire.Code(join.ErrorCode) == wire.MemberIDRequired {
+		f.notePending(r, join.MemberID)
+	}
+	return resp, err
+}
+
+// beforeJoin delays a new member's join until the disconnected members have had time to reconnect,
+// and removes those that have not. If the join came first, the group could reject it for the old
+// member's instance ID or assignor, and librdkafka would ask for its partitions only 5 s later.
+func (f *FastRestart) beforeJoin(r *transport.Request, joiner wire.Member) error {
+	if r.Key == wire.JoinGroup && joiner.ID != "" {
+		return nil
+	}
+	step := func() time.Duration { return f.makeWay(r, joiner) }
+	wait, err := eventloop.Call(f.co.Loop, step)
+	if err != nil || wait <= 0 {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), wait)
+	defer cancel()
+	if err := r.WaitFor(ctx.Done(), transport.DropRequest); err != nil {
+		return err
+	}
+	_, err = eventloop.Call(f.co.Loop, step)
+	return err
+}
+
+// makeWay removes the members that are gone, and returns how long the join should wait for others.
+func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait time.Duration) {
+	group, isClassic := wire.GroupOf(r.Body), r.Key == wire.JoinGroup
+	s, _ := f.co.State(group)
+	candidates := slices.DeleteFunc(f.co.disconnected(s, r.ClientID), func(d Disconnected) bool {
+		return d.Why != ClosedAll || d.ID == joiner.ID
+	})
+	for _, d := range candidates {
+		if takesOver := isClassic && joiner.Instance != nil && *joiner.Instance == d.InstanceID; takesOver {
+			f.abortTransactions(group, d) // Kafka itself replaces the member, without a rebalance
+			return 0
+		}
+		wait = max(wait, reconnectGrace-time.Since(d.Since))
+	}
+	f.endGone(group, candidates)
+
+	hasUnreadClose := func(c *members.Client) bool { return c.Link().Open && c.Abandoned() }
+	switch {
+	case isClassic && f.co.anyHeartbeats(s):
+		return 0 // the others need a heartbeat interval to rejoin, and Run acts meanwhile
+	case slices.ContainsFunc(f.co.clients.Group(group).Clients(), hasUnreadClose):
+		return reconnectGrace + restartCheckInterval
+	}
+	return wait
+}
+
+// pendingMember is the latest member ID that a connection has received with MEMBER_ID_REQUIRED.
+type pendingMember membership
+
+// notePending covers a client that is killed between its two JoinGroup requests. It is no member
+// yet, but a rebalance waits for it until its session timeout.
+func (f *FastRestart) notePending(r *transport.Request, member string) {
+	conn, pending := r.Conn(), transport.Slot[pendingMember](r.Session)
+	if pending.member == "" {
+		r.Session.OnClose(func() {
+			if !conn.WasCutOff() {
+				f.co.Runner.Go(func() { f.endPending(*pending) })
+			}
+		})
+	}
+	*pending = pendingMember{wire.GroupOf(r.Body), member}
+}
+
+func (f *FastRestart) endPending(p pendingMember) {
+	if !eventloop.SleepUnless(reconnectGrace, f.co.Runner.Done()) {
+		return
+	}
+	f.co.Loop.Do(func() {
+		if s, _ := f.co.State(p.group); slices.Contains(s.PendingMembers, p.member) {
+			f.evict(p.group, p.member)
+		}
+	})
+}
