@@ -21,10 +21,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/clientcmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorecmd"
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/recordcmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/repaircmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/servecmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
@@ -77,7 +77,7 @@ func parse(f *cmdline.Flags, args []string) (action, error) {
 	} else if len(rest) == 0 {
 		return serve, f.Log.Resolve("info")
 	}
-	switch name, records := rest[0], recordcmd.Lookup(rest[0]); {
+	switch name, client := rest[0], clientcmd.Lookup(rest[0]); {
 	case name == "help":
 		return nil, flag.ErrHelp
 	case name == "run":
@@ -95,10 +95,10 @@ func parse(f *cmdline.Flags, args []string) (action, error) {
 	case name == "repair":
 		c := new(repaircmd.Command)
 		return func(_ context.Context, out console.Output) (int, error) { return 0, c.Run(out.Stdout) }, c.Parse(rest[1:])
-	case records != nil:
+	case client != nil:
 		return func(ctx context.Context, out console.Output) (int, error) {
-			return 0, records.Run(ctx, recordcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
-		}, records.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
+			return 0, client.Run(ctx, clientcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
+		}, client.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
 	}
 	return nil, cmp.Or(f.CheckSecrets(), fmt.Errorf("%q is not a flag; see -help", rest[0]))
 }
@@ -110,10 +110,10 @@ func printHelp(w io.Writer, args []string) {
 	if rest = append(slices.Clip(rest), "", ""); rest[0] == "help" {
 		rest = rest[1:]
 	}
-	switch name, records := rest[0], recordcmd.Lookup(rest[0]); {
-	case records != nil:
-		fmt.Fprint(w, records.Intro)
-		records.Flags.VisitAll(func(f *flag.Flag) { cmdline.PrintFlag(w, f) })
+	switch name, client := rest[0], clientcmd.Lookup(rest[0]); {
+	case client != nil:
+		fmt.Fprint(w, client.Intro)
+		client.Flags.VisitAll(func(f *flag.Flag) { cmdline.PrintFlag(w, f) })
 	case name == "repair":
 		fmt.Fprint(w, repaircmd.Help)
 	case name == "explore":

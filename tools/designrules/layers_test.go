@@ -81,7 +81,7 @@ var layers = []layer{
 	{"cmd/fakekafka/internal", "console explorer load relay script settings"},
 	{"cmd/fakekafka/internal", "compose server"},
 	{"cmd/fakekafka/internal", "cmdline"},
-	{"cmd/fakekafka/internal", "explorecmd recordcmd repaircmd servecmd"},
+	{"cmd/fakekafka/internal", "clientcmd explorecmd repaircmd servecmd"},
 	{"cmd", "fakekafka"},
 
 	// Only tests and CI use these.

@@ -1,6 +1,6 @@
-// Package recordcmd implements "fakekafka produce" and "fakekafka consume". They use the HTTP API of
+// Package clientcmd implements "fakekafka produce" and "fakekafka consume". They use the HTTP API of
 // a running fakekafka, so they need no Kafka client and no TLS or SASL settings.
-package recordcmd
+package clientcmd
 
 import (
 	"context"

@@ -1,6 +1,6 @@
 //go:build !unix
 
-package recordcmd
+package clientcmd
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package recordcmd
+package clientcmd
 
 import (
 	"strings"
