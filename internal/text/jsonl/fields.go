@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"iter"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -137,29 +135,5 @@ func content(value []byte) []byte {
 // unquote returns a copy of a string's text with its escapes resolved.
 func unquote(quoted []byte) []byte {
 	text := quoted[1 : len(quoted)-1]
-	out := make([]byte, 0, len(text))
-	for {
-		i := bytes.IndexByte(text, '\\')
-		if i < 0 {
-			return append(out, text...)
-		}
-		out, text = append(out, text[:i]...), text[i:]
-		if text[1] != 'u' {
-			out, text = append(out, "\"\\/\b\f\n\r\t"[strings.IndexByte(`"\/bfnrt`, text[1])]), text[2:]
-			continue
-		}
-		c := escapedUnit(text)
-		if text = text[6:]; utf16.IsSurrogate(c) && bytes.HasPrefix(text, []byte(`\u`)) {
-			if pair := utf16.DecodeRune(c, escapedUnit(text)); pair != utf8.RuneError {
-				c, text = pair, text[6:]
-			}
-		}
-		out = utf8.AppendRune(out, c) // a lone surrogate becomes U+FFFD
-	}
-}
-
-// escapedUnit returns the code unit of the \uXXXX at the start of text.
-func escapedUnit(text []byte) rune {
-	unit, _ := strconv.ParseUint(string(text[2:6]), 16, 16)
-	return rune(unit)
+	return AppendUnescaped(make([]byte, 0, len(text)), text)
 }

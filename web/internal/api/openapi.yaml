@@ -1168,7 +1168,7 @@ components:
         at or after that time. With `order=newest` it starts before its first record after that time.
       schema: {type: string}
     Cursor: {name: cursor, in: query, description: "The `next` or `resume` of the previous page. It overrides `partition`, `offset` and `time`. Repeat the other parameters.", schema: {type: string}}
-    Search: {name: search, in: query, description: "Text in the key, the value, their decoded forms or a header, in any case.", schema: {type: string}}
+    Search: {name: search, in: query, description: "Text in the key, the value, their decoded forms or a header, in any case. It also matches text that JSON has escaped.", schema: {type: string}}
     Isolation: {name: isolation, in: query, schema: {type: string, enum: [read_uncommitted, read_committed], default: read_uncommitted}}
     Truncate: {name: truncate, in: query, description: Shortens keys and values to this many bytes., schema: {type: integer, minimum: 1}}
     Decoded: {name: decoded, in: query, description: "With `text`, decoded JSON is in a string, to which `truncate` applies. `readable` is like `text`, but shows and searches dates, times and decimals in their usual notation.", schema: {type: string, enum: [json, text, readable], default: json}}

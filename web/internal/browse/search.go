@@ -6,13 +6,19 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
+
+// maxEscapeDepth is how many layers of JSON a search unescapes. A string can hold JSON itself, as
+// the payload of an outbox does. The limit keeps the cost linear.
+const maxEscapeDepth = 3
 
 // search finds text in records, ignoring case.
 type search struct {
-	text    []byte // in lower case
-	ascii   bool
-	scratch []byte
+	text      []byte // in lower case
+	ascii     bool
+	scratch   []byte // reused by contains
+	unescaped []byte // reused by in
 }
 
 func newSearch(text string) *search {
@@ -21,11 +27,27 @@ func newSearch(text string) *search {
 
 func (s *search) matches(r *Record) bool {
 	return len(s.text) == 0 || s.in(r.Key) || s.in(r.Value) ||
-		r.DecodedKey != nil && s.in(r.DecodedKey.JSON) || r.DecodedValue != nil && s.in(r.DecodedValue.JSON) ||
+		(r.DecodedKey != nil && s.in(r.DecodedKey.JSON)) || (r.DecodedValue != nil && s.in(r.DecodedValue.JSON)) ||
 		slices.ContainsFunc(r.Headers, func(h fakekafka.Header) bool { return s.in([]byte(h.Key)) || s.in(h.Value) })
 }
 
+// in reports whether data has the text, as it is stored or with its JSON escapes resolved. The data
+// need not be valid JSON, because it may be truncated or have a binary prefix.
 func (s *search) in(data []byte) bool {
+	hasStrings := bytes.ContainsRune(data, '"')
+	for depth := 0; !s.contains(data); depth++ {
+		if depth == maxEscapeDepth || !hasStrings || !bytes.ContainsRune(data, '\\') {
+			return false
+		}
+		// The next layer has strings only if this one has escaped quotes.
+		hasStrings = bytes.Contains(data, []byte(`\"`)) || bytes.Contains(data, []byte(`\u0022`))
+		s.unescaped = jsonl.AppendUnescaped(s.unescaped[:0], data)
+		data = s.unescaped
+	}
+	return true
+}
+
+func (s *search) contains(data []byte) bool {
 	if !s.ascii {
 		return bytes.Contains(bytes.ToLower(data), s.text)
 	}
