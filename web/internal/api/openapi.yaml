@@ -1158,8 +1158,10 @@ components:
     Offset:
       name: offset
       in: query
-      description: The offset to start at in each partition, or `end`.
-      schema: {anyOf: [{type: integer, format: int64, minimum: 0}, {type: string, enum: [end]}]}
+      description: |
+        The offset to start at in each partition, or `end`. `-N` starts at the last N records that
+        `isolation` allows, before `search` applies. It is invalid with `order=newest`.
+      schema: {anyOf: [{type: integer, format: int64}, {type: string, enum: [end]}]}
     Time:
       name: time
       in: query

@@ -25,7 +25,8 @@ type recordQuery struct {
 	browse.Query
 	format recordFormat
 	epoch  browse.Epoch
-	offset int64 // -1 for the end
+	offset int64 // -N for the last N records
+	atEnd  bool
 	time   time.Time
 }
 
@@ -38,10 +39,13 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 	}
 	q.format, q.epoch = q.recordFormat(), s.epoch
 	q.Schemas = q.format.decoder(s.core.Registry())
-	if q.Get("offset") == "end" || q.Get("offset") == "" && q.Newest {
-		q.offset = -1
-	} else {
+	switch offset := q.Get("offset"); {
+	case offset == "end" || (offset == "" && q.Newest):
+		q.atEnd = true
+	case q.Newest: // a cursor that moves backward could not stop after the last N records
 		q.offset = q.integer("offset", 0, 0, math.MaxInt64)
+	default:
+		q.offset = q.integer("offset", 0, -math.MaxInt64, math.MaxInt64)
 	}
 	if q.time = q.instant("time"); q.Get("time") != "" && q.Get("offset") != "" {
 		q.err = cmp.Or(q.err, errors.New("give either offset or time"))
@@ -63,7 +67,7 @@ func (q *query) recordFormat() recordFormat {
 }
 
 // seek sets the position from which the query reads a topic.
-func (q *recordQuery) seek(t *fakekafka.TopicHandle, info fakekafka.TopicInfo) (err error) {
+func (q *recordQuery) seek(ctx context.Context, t *fakekafka.TopicHandle, info fakekafka.TopicInfo) (err error) {
 	only := int32(q.integer("partition", -1, 0, int64(len(info.Partitions)-1)))
 	if q.err != nil {
 		return q.err
@@ -82,7 +86,7 @@ func (q *recordQuery) seek(t *fakekafka.TopicHandle, info fakekafka.TopicInfo) (
 		q.From.Partitions = len(partitions)
 	}
 	for _, p := range partitions {
-		offset, err := q.startIn(t, p)
+		offset, err := q.startIn(ctx, t, p)
 		if err != nil {
 			return conflict(err)
 		}
@@ -91,15 +95,17 @@ func (q *recordQuery) seek(t *fakekafka.TopicHandle, info fakekafka.TopicInfo) (
 	return nil
 }
 
-func (q *recordQuery) startIn(t *fakekafka.TopicHandle, p fakekafka.PartitionInfo) (int64, error) {
+func (q *recordQuery) startIn(ctx context.Context, t *fakekafka.TopicHandle, p fakekafka.PartitionInfo) (int64, error) {
 	switch byTime := q.Get("time") != ""; {
 	case byTime && q.Newest:
 		later, err := t.OffsetAt(p.Partition, q.time.Add(time.Millisecond))
 		return later - 1, err
 	case byTime:
 		return t.OffsetAt(p.Partition, q.time)
-	case q.offset < 0:
+	case q.atEnd:
 		return q.End(p), nil
+	case q.offset < 0:
+		return q.StartOfLast(ctx, t, p, -q.offset)
 	}
 	return q.offset, nil
 }
@@ -121,7 +127,7 @@ func (s *server) readRecords(r *http.Request) (any, error) {
 	}
 	t, q := s.k.Topic(info.Name), s.parseRecordQuery(r, "order", "limit")
 	q.Limit = int(q.integer("limit", 100, 1, maxRecordsRead))
-	if err := q.seek(t, info); err != nil {
+	if err := q.seek(r.Context(), t, info); err != nil {
 		return nil, err
 	}
 	page, err := browse.Read(r.Context(), t, info, q.Query)
@@ -150,9 +156,9 @@ func (s *server) waitRecords(r *http.Request) (any, error) {
 		if info, err = t.Describe(); err != nil {
 			return nil, conflict(fmt.Errorf("%w (waited %s)", err, timeout))
 		}
-		q.offset = max(q.offset, 0) // all its records are new
+		q.offset, q.atEnd = max(q.offset, 0), false // all its records are new
 	}
-	if err := q.seek(t, info); err != nil {
+	if err := q.seek(r.Context(), t, info); err != nil {
 		return nil, err
 	}
 	var records []browse.Record

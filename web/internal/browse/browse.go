@@ -48,6 +48,9 @@ func (q Query) End(p fakekafka.PartitionInfo) int64 {
 	return p.EndOffset
 }
 
+// hides reports whether the query's isolation level leaves out a record.
+func (q Query) hides(r *match.Record) bool { return q.Committed && r.Hidden != "" }
+
 // Page is the result of a query.
 type Page struct {
 	Records []Record
@@ -72,7 +75,7 @@ func Read(ctx context.Context, topic *fakekafka.TopicHandle, info fakekafka.Topi
 	}
 	m.scan = func(from Position, yield func(*match.Record) bool) error {
 		return cluster.Scan(topic.Name(), from.Partition, from.Offset, q.Newest, func(r *match.Record) bool {
-			return (q.Committed && r.Hidden != "") || yield(r)
+			return q.hides(r) || yield(r)
 		})
 	}
 	page.Resume = q.From.including(info)

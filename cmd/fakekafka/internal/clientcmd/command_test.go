@@ -187,6 +187,7 @@ func TestParseStart(t *testing.T) {
 	for value, want := range map[string]string{
 		"beginning": "", "end": "offset=end", "0": "offset=0", "1m": "time=99940000", "-1m": "time=99940000",
 		"1970-01-01T00:00:01.5Z": "time=1500", "1970-01-01 01:01": "time=60000", "1970-01-02": "time=82800000",
+		"-5": "offset=-5", "-0": "offset=-0",
 	} {
 		got, err := parseStart(value, now)
 		require.NoError(t, err)
@@ -200,7 +201,7 @@ func TestInvalidArguments(t *testing.T) {
 		"produce": "needs a topic", "produce t a b": "at most one file", "produce -t orders": "without a flag", "produce t -b localhost": "-http",
 		"produce t -header x": "NAME=VALUE", "produce t -partition -1": "counted from 0", "produce t -json -key-separator :": "key:FIELD",
 		"produce t -http=": "expected a URL", "produce t -raw -value-schema s": "-raw", "produce ..": "not a valid topic",
-		"consume a b": "one topic", "consume t -count 0": "1 or more", "consume t -count 99999999999999999999": "1 or more", "consume t -from -5": "an age",
+		"consume a b": "one topic", "consume t -count 0": "1 or more", "consume t -count 99999999999999999999": "1 or more", "consume t -from -5.5": "an age",
 		"consume t -from 1767366245000": "2026-01-02T15:04:05Z", "consume t -timeout 5": "30s", "consume t -json -key-separator :": "either",
 	} {
 		args := strings.Fields(line)

@@ -25,6 +25,7 @@ Usage:
 
 Examples:
   fakekafka consume orders
+  fakekafka consume orders -from -3
   fakekafka consume orders -follow -from 5m -key-separator ' '
   fakekafka consume orders -follow -count 1 -timeout 30s -search o-17
   fakekafka consume orders -json > orders.jsonl
@@ -62,7 +63,7 @@ func (c *consumer) register(fs *flag.FlagSet) {
 		}
 		return nil
 	})
-	fs.Func("from", "`start` in each partition: beginning, end (implies -follow), an offset, a time such as 2026-01-02T15:04:05Z, or an age such as 10m (default beginning)", func(value string) (err error) {
+	fs.Func("from", "`start` in each partition: beginning, end (implies -follow), an offset, -N for the last N records, a time such as 2026-01-02T15:04:05Z, or an age such as 10m (default beginning)", func(value string) (err error) {
 		c.start, err = parseStart(value, time.Now())
 		return err
 	})
@@ -89,6 +90,9 @@ func parseStart(value string, now time.Time) (url.Values, error) {
 	} else if ok {
 		return url.Values{"offset": {value}}, nil
 	}
+	if lastRecords(value) > 0 {
+		return url.Values{"offset": {value}}, nil
+	}
 	if age, err := time.ParseDuration(value); err == nil {
 		return at(now.Add(-age.Abs())), nil
 	}
@@ -97,7 +101,16 @@ func parseStart(value string, now time.Time) (url.Values, error) {
 			return at(t), nil
 		}
 	}
-	return nil, errors.New("expected beginning, end, an offset, a time such as 2026-01-02T15:04:05Z, or an age such as 10m")
+	return nil, errors.New("expected beginning, end, an offset, -N for the last N records, a time such as 2026-01-02T15:04:05Z, or an age such as 10m")
+}
+
+// lastRecords returns N for the offset -N, and 0 for any other.
+func lastRecords(offset string) int64 {
+	n, err := strconv.ParseInt(offset, 10, 64)
+	if err != nil {
+		return 0
+	}
+	return max(-n, 0)
 }
 
 func (c *consumer) check(args []string) error {
@@ -206,7 +219,7 @@ func (r *reading) findTopic(ctx context.Context) error {
 		return fmt.Errorf("%s: %w", r.client.cluster.Brokers[0], err)
 	}
 	r.env.note("waiting for %s: %v", r.client.place(r.topic), err)
-	if r.start.Get("offset") == "end" {
+	if offset := r.start.Get("offset"); offset == "end" || lastRecords(offset) > 0 {
 		r.start = nil // all its records are new
 	}
 	for {
@@ -263,6 +276,9 @@ func (r *reading) printPage(ctx context.Context, endpoint string, q url.Values) 
 func (r *reading) explainEnd(ctx context.Context) {
 	if r.printed == 0 {
 		r.env.note("found no records in %s", r.client.place(r.topic))
+		if n := lastRecords(r.start.Get("offset")); n > 0 && r.search != "" {
+			r.env.note("with this -from, the search covers only the last %s of each partition", textfmt.Count(int(n), "record"))
+		}
 	}
 	if !r.committed {
 		return
