@@ -326,6 +326,8 @@ func TestProduceAndConsumeNeedOnlyTheTokenOfASecuredBroker(t *testing.T) {
 	s := serve(t, "-tls", "-user", "ada:secret")
 	s.run(0, "hello", "produce greetings")
 	require.Equal(t, "hello\n", s.consume("greetings"))
+	s.run(0, "", "topics greetings")
+	s.run(0, "", "groups")
 	s.flags[1], _, _ = strings.Cut(s.flags[1], "#")
 	_, notes := s.run(1, "hello", "produce greetings")
 	require.Contains(t, notes, "needs its HTTP token")

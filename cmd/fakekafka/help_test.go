@@ -17,7 +17,7 @@ func helpOf(t *testing.T, line string) string {
 
 func TestEachSubcommandHasItsOwnHelp(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"run", "explore", "produce", "consume", "repair"} {
+	for _, name := range []string{"run", "explore", "produce", "consume", "topics", "groups", "repair"} {
 		for _, line := range []string{"NAME -h", "NAME --help", "help NAME", "-h NAME", "-port 0 -fsync help NAME"} {
 			line = strings.ReplaceAll(line, "NAME", name)
 			require.Regexp(t, "^fakekafka "+name+" ", helpOf(t, line), line)

@@ -100,7 +100,15 @@ func parse(f *cmdline.Flags, args []string) (action, error) {
 			return 0, client.Run(ctx, clientcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
 		}, client.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
 	}
-	return nil, cmp.Or(f.CheckSecrets(), fmt.Errorf("%q is not a flag; see -help", rest[0]))
+	return nil, cmp.Or(f.CheckSecrets(), unknownCommand(rest))
+}
+
+// unknownCommand returns the error for arguments that start with neither a flag nor a subcommand.
+func unknownCommand(args []string) error {
+	if hint := clientcmd.CommandHint(args); hint != "" {
+		return fmt.Errorf("%q is not a flag or a subcommand; %s", args[0], hint)
+	}
+	return fmt.Errorf("%q is not a flag; see -help", args[0])
 }
 
 // printHelp prints the help of the subcommand in a command line that asks for help.

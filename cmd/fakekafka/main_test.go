@@ -167,6 +167,10 @@ func TestBadFlags(t *testing.T) {
 	}{
 		{[]string{"-nope"}, 2, []string{"-nope"}},
 		{[]string{"orders:6"}, 2, []string{`"orders:6" is not a flag`}},
+		{[]string{"topic", "list"}, 2, []string{"use: fakekafka topics\n"}},
+		{[]string{"topic", "consume", "orders"}, 2, []string{"use: fakekafka consume TOPIC"}},
+		{[]string{"group"}, 2, []string{"use: fakekafka groups [NAME]"}},
+		{[]string{"consumer-groups", "--describe"}, 2, []string{"use: fakekafka groups NAME"}},
 		{[]string{"-topic", "orders:"}, 2, []string{"-topic orders:", "NAME:PARTITIONS"}},
 		{[]string{"-topic", "orders:x"}, 2, []string{"-topic orders:x"}},
 		{[]string{"-topic", "orders:0"}, 1, []string{`"orders"`, "1"}},

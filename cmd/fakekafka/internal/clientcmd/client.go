@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 )
 
@@ -81,16 +82,31 @@ func (c *client) call(ctx context.Context, method, path string, body []byte, int
 // place names a topic and its broker, so that users see which cluster a command has reached.
 func (c *client) place(topic string) string { return topic + " on " + c.cluster.Brokers[0] }
 
-func topicPath(topic string) string { return "topics/" + url.PathEscape(topic) }
+func topicPath(topic string) string { return "topics/" + pathSegment(topic) }
+
+// pathSegment escapes a name. That includes dots, because "." and ".." are valid group IDs.
+func pathSegment(name string) string { return strings.ReplaceAll(url.PathEscape(name), ".", "%2E") }
+
+// topicConfigs is the response of GET topics/T/configs.
+type topicConfigs struct {
+	Configs []struct{ Name, Value, Source string }
+}
 
 // topicInfo is the response of GET topics/T.
 type topicInfo struct {
+	Name           string            `json:"name"`
+	Records        int64             `json:"records"`
+	Bytes          int64             `json:"bytes"`
 	PartitionCount int32             `json:"partition_count"`
 	Subjects       map[string]string `json:"subjects"`
 	Partitions     []struct {
 		Partition int32 `json:"partition"`
+		Leader    int32 `json:"leader"`
+		Start     int64 `json:"start_offset"`
 		Stable    int64 `json:"stable_offset"`
 		End       int64 `json:"end_offset"`
+		Records   int64 `json:"records"`
+		Bytes     int64 `json:"bytes"`
 	} `json:"partitions"`
 }
 

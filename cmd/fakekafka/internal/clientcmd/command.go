@@ -1,5 +1,5 @@
-// Package clientcmd implements "fakekafka produce" and "fakekafka consume". They use the HTTP API of
-// a running fakekafka, so they need no Kafka client and no TLS or SASL settings.
+// Package clientcmd implements the subcommands produce, consume, topics and groups. They use the
+// HTTP API of a running fakekafka, so they need no Kafka client and no TLS or SASL settings.
 package clientcmd
 
 import (
@@ -31,9 +31,9 @@ func (e Env) note(format string, args ...any) {
 // action is the part in which the commands differ.
 type action interface {
 	register(fs *flag.FlagSet)
-	// check validates the flags and takes the arguments after the topic.
-	check(args []string) error
-	run(ctx context.Context, env Env, c *client, topic string) error
+	// check validates the flags and the other arguments, and returns the topic or group to run on.
+	check(args []string) (name string, err error)
+	run(ctx context.Context, env Env, c *client, name string) error
 }
 
 // Command is a subcommand with its flags.
@@ -43,7 +43,7 @@ type Command struct {
 
 	action action
 	target target
-	topic  string
+	name   string // of the topic or group
 }
 
 // Lookup returns the command with a name, or nil.
@@ -54,6 +54,10 @@ func Lookup(name string) *Command {
 		c.Intro, c.action = produceIntro, new(producer)
 	case "consume":
 		c.Intro, c.action = consumeIntro, new(consumer)
+	case "topics":
+		c.Intro, c.action = topicsIntro, &inspector{command: name, list: listTopics, describe: describeTopic}
+	case "groups":
+		c.Intro, c.action = groupsIntro, &inspector{command: name, list: listGroups, describe: describeGroup}
 	default:
 		return nil
 	}
@@ -63,37 +67,34 @@ func Lookup(name string) *Command {
 	return c
 }
 
-// Parse reads the arguments, in which flags may also follow the topic. It returns [flag.ErrHelp] if
+// Parse reads the arguments, in which flags may also follow the name. It returns [flag.ErrHelp] if
 // they ask for help.
-func (c *Command) Parse(args []string) error {
-	name := c.Flags.Name()
+func (c *Command) Parse(args []string) (err error) {
 	var positional []string
 	for len(args) > 0 {
 		if err := c.Flags.Parse(args); err != nil {
-			return fmt.Errorf("%w%s; see %s -help", err, foreignFlagHint(err), name)
+			if hint := c.flagHint(err); hint != "" {
+				err = fmt.Errorf("%w; %s", err, hint)
+			}
+			return fmt.Errorf("%w; see %s -help", err, c.Flags.Name())
 		}
 		if args = c.Flags.Args(); len(args) > 0 {
 			positional, args = append(positional, args[0]), args[1:]
 		}
 	}
-	if len(positional) == 0 || positional[0] == "" {
-		return fmt.Errorf("%s needs a topic, as in: fakekafka %[1]s orders", name)
-	}
-	if c.topic = positional[0]; c.topic == "." || c.topic == ".." { // a URL cannot hold these
-		return fmt.Errorf("%q is not a valid topic name", c.topic)
-	}
-	return c.action.check(positional[1:])
+	c.name, err = c.action.check(positional)
+	return err
 }
 
-// foreignFlagHint explains the flags that users know from kcat and Kafka's tools.
-func foreignFlagHint(err error) string {
-	switch strings.TrimPrefix(err.Error(), "flag provided but not defined: -") {
-	case "b", "bootstrap-server", "brokers", "port":
-		return "; choose the broker with -http and the address of its web page"
-	case "t", "topic":
-		return "; give the topic without a flag"
+// checkTopic returns the topic in a command's first argument, and passes the others to checkRest.
+func checkTopic(command string, args []string, checkRest func([]string) error) (string, error) {
+	switch {
+	case len(args) == 0 || args[0] == "":
+		return "", fmt.Errorf("%s needs a topic, as in: fakekafka %[1]s orders", command)
+	case args[0] == "." || args[0] == "..":
+		return "", fmt.Errorf("%q is not a valid topic name", args[0])
 	}
-	return ""
+	return args[0], checkRest(args[1:])
 }
 
 // Run runs the command after Parse.
@@ -103,7 +104,7 @@ func (c *Command) Run(ctx context.Context, env Env) error {
 		return err
 	}
 	defer client.http.CloseIdleConnections()
-	return c.action.run(ctx, env, client, c.topic)
+	return c.action.run(ctx, env, client, c.name)
 }
 
 // partitionFlag defines -partition, which sets *p.

@@ -113,7 +113,12 @@ func lastRecords(offset string) int64 {
 	return max(-n, 0)
 }
 
-func (c *consumer) check(args []string) error {
+func (c *consumer) check(args []string) (string, error) {
+	return checkTopic("consume", args, c.checkRest)
+}
+
+// checkRest validates the flags and the arguments after the topic.
+func (c *consumer) checkRest(args []string) error {
 	switch {
 	case len(args) > 0:
 		return errors.New("consume takes one topic; to save its records, use: fakekafka consume -json TOPIC > FILE")

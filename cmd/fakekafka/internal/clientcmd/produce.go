@@ -83,7 +83,12 @@ func (p *producer) register(fs *flag.FlagSet) {
 	fs.BoolVar(&p.raw, "raw", false, "do not encode the records, even if the topic has a subject")
 }
 
-func (p *producer) check(args []string) error {
+func (p *producer) check(args []string) (string, error) {
+	return checkTopic("produce", args, p.checkRest)
+}
+
+// checkRest validates the flags and the arguments after the topic.
+func (p *producer) checkRest(args []string) error {
 	switch {
 	case len(args) > 1:
 		return errors.New("produce takes a topic and at most one file; to send text, use: echo TEXT | fakekafka produce TOPIC")

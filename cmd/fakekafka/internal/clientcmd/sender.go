@@ -209,9 +209,7 @@ func (s *sender) checkRetention() {
 	if s.oldest.UnixMilli() <= 0 || s.produced == 0 {
 		return
 	}
-	var response struct {
-		Configs []struct{ Name, Value string }
-	}
+	var response topicConfigs
 	_ = s.client.call(s.ctx, http.MethodGet, topicPath(s.topic)+"/configs", nil, &response)
 	configs := map[string]string{}
 	for _, c := range response.Configs {

@@ -19,8 +19,12 @@ Usage:
                                     COMMAND lose or duplicate records. See
                                     "fakekafka explore -help".
   fakekafka produce TOPIC           Write standard input to a running broker.
-  fakekafka consume TOPIC           Print its records. Each has its own -help.
+  fakekafka consume TOPIC           Print its records.
+  fakekafka topics [NAME]           Show its topics, offsets and configs.
+  fakekafka groups [NAME]           Show its groups, members and lag.
   fakekafka repair [-dry-run] DIR   Make a damaged data directory usable again.
+
+Each subcommand has its own -help.
 
 Examples:
   fakekafka -topic orders:6 -load orders.jsonl -data-dir .kafka
