@@ -34,10 +34,11 @@ type groupList struct{ Groups []groupInfo }
 type groupInfo struct {
 	ID, Protocol, State, Assignor string
 
-	MemberCount int `json:"member_count"`
-	Lag         int64
-	Members     []memberInfo
-	Offsets     []struct {
+	MemberCount  int `json:"member_count"`
+	Lag          int64
+	Members      []memberInfo
+	Disconnected []string // member IDs
+	Offsets      []struct {
 		Topic     string
 		Partition int32
 		Committed *int64
@@ -75,7 +76,11 @@ func listGroups(ctx context.Context, in *inspection) error {
 
 func describeGroup(ctx context.Context, in *inspection, name string) error {
 	var g groupInfo
-	err := in.get(ctx, "groups/"+pathSegment(name), &g)
+	path := "groups/" + pathSegment(name)
+	if !in.json {
+		path += "?for=page" // adds Disconnected, which is not part of the public JSON
+	}
+	err := in.get(ctx, path, &g)
 	if statusOf(err) == http.StatusNotFound {
 		return fmt.Errorf("%w; %s", err, missingGroupHint(ctx, in.client, name))
 	}
@@ -114,10 +119,14 @@ func (g groupInfo) addMembers(t *tables) {
 	if len(g.Members) == 0 {
 		return
 	}
+	disconnected := map[string]bool{}
+	for _, id := range g.Disconnected {
+		disconnected[id] = true
+	}
 	byClient := func(a, b memberInfo) int { return cmp.Or(cmp.Compare(a.Label, b.Label), cmp.Compare(a.ID, b.ID)) }
 	t.start("MEMBER", "CLIENT", "INSTANCE", "HOST", "STATE", "ASSIGNMENT")
 	for _, m := range slices.SortedFunc(slices.Values(g.Members), byClient) {
-		t.row(m.ID, m.Label, m.InstanceID, strings.TrimPrefix(m.Host, "/"), m.status(), m.assignment())
+		t.row(m.ID, m.Label, m.InstanceID, strings.TrimPrefix(m.Host, "/"), m.status(disconnected[m.ID]), m.assignment())
 	}
 }
 
@@ -140,12 +149,14 @@ func (g groupInfo) addOffsets(t *tables) {
 }
 
 // status returns the member's state in the coordinator, unless its client is known to be inactive.
-func (m memberInfo) status() string {
+func (m memberInfo) status(disconnected bool) string {
 	switch {
 	case m.ProcessEnd == "crashed":
 		return "Crashed"
 	case m.ProcessEnd == "exited":
 		return "Exited"
+	case disconnected:
+		return "Disconnected"
 	case m.Paused:
 		return "Paused"
 	}

@@ -35,7 +35,7 @@ func (i *inspector) check(args []string) (string, error) {
 }
 
 func (i *inspector) run(ctx context.Context, env Env, c *client, name string) (err error) {
-	in := &inspection{client: c, env: env, fields: map[string]json.RawMessage{}}
+	in := &inspection{client: c, env: env, json: i.json, fields: map[string]json.RawMessage{}}
 	if name == "" {
 		err = i.list(ctx, in)
 	} else {
@@ -63,6 +63,7 @@ func (i *inspector) run(ctx context.Context, env Env, c *client, name string) (e
 type inspection struct {
 	client *client
 	env    Env
+	json   bool
 	fields map[string]json.RawMessage // of all responses
 	tables tables
 	note   string // follows the tables, on standard error

@@ -88,16 +88,18 @@ func TestMembersInTransition(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(`{"members": [
 		{"id": "1", "label": "b", "state": "Stable", "paused": true, "active_tasks": ["0_1"], "standby_tasks": ["0_0"]},
 		{"id": "2", "label": "a", "state": "Stable", "process_end": "crashed", "owned": {"u": [0], "t": [2, 0, 1]}, "revoking": {"t": [3]}},
-		{"id": "3", "label": "c", "state": "Joining"}
-	]}`), &g))
+		{"id": "3", "label": "c", "state": "Joining"},
+		{"id": "4", "label": "d", "state": "Stable"}
+	], "disconnected": ["2", "4"]}`), &g))
 	var table tables
 	var out strings.Builder
 	g.addMembers(&table)
 	require.NoError(t, table.print(&out))
-	require.Equal(t, `MEMBER  CLIENT  INSTANCE  HOST  STATE    ASSIGNMENT
-2       a       -         -     Crashed  t 0-2, u 0; revoking t 3
-1       b       -         -     Paused   active tasks 0_1; standby tasks 0_0
-3       c       -         -     Joining  -
+	require.Equal(t, `MEMBER  CLIENT  INSTANCE  HOST  STATE         ASSIGNMENT
+2       a       -         -     Crashed       t 0-2, u 0; revoking t 3
+1       b       -         -     Paused        active tasks 0_1; standby tasks 0_0
+3       c       -         -     Joining       -
+4       d       -         -     Disconnected  -
 `, out.String())
 }
 
