@@ -27,6 +27,7 @@ Usage:
 Each subcommand has its own -help.
 
 Examples:
+  fakekafka -topic orders:6 -fast-restart
   fakekafka -topic orders:6 -load orders.jsonl -data-dir .kafka
   fakekafka -schema-registry 8081 -schema orders.avsc -load orders.jsonl
   fakekafka -compose docker-compose.yml
