@@ -58,6 +58,8 @@ type Options struct {
 	// ZooKeeper says whether the cluster stands for one in ZooKeeper mode. If it is nil, Release and
 	// Config decide.
 	ZooKeeper *bool
+	// Container says that the cluster replaces containers. See [metadata.MinISR].
+	Container bool
 	// ImmediateCoordinators makes any request for a coordinator create its internal topic. Without
 	// it only FindCoordinator does, as on Kafka.
 	ImmediateCoordinators bool

@@ -53,6 +53,7 @@ func (s Spec) Options() []fakekafka.Option {
 // setInternal sets what has no public option, or none that checks anything.
 func (s Spec) setInternal(o *core.Options) {
 	b := &o.Broker
+	b.Container = s.Container
 	b.ZooKeeper, b.Racks = s.ZooKeeper, slices.Clone(s.Racks)
 	b.Listeners, b.Mirrors = slices.Clone(s.Listeners), s.Mirrors
 	b.Security.CADir, b.Security.ListenerTLS = s.TLS.Dir, s.Stores

@@ -39,6 +39,7 @@ type Spec struct {
 	Tokens map[string]string // the users by token; if it is empty, OAuth accepts any unsigned JWT
 
 	ImmediateAutoCreate bool
+	Container           bool // a Compose file or the variables of an image describe it
 
 	Topics   []Topic
 	Registry Registry
@@ -118,6 +119,7 @@ func (s Spec) Merge(top Spec) Spec {
 		return slices.ContainsFunc(top.Users, func(t authn.Account) bool { return t.User == a.User && t.Mechanism == "" })
 	}), top.Users...)
 	s.ImmediateAutoCreate = s.ImmediateAutoCreate || top.ImmediateAutoCreate
+	s.Container = s.Container || top.Container
 	s.Topics = mergeTopics(s.Topics, top.Topics)
 	s.Settings, s.Extra = mergeMaps(s.Settings, top.Settings), slices.Concat(s.Extra, top.Extra)
 

@@ -25,6 +25,7 @@ func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 		}
 		maps.Copy(configs, o.Broker.Config)
 		o.Broker.Config = configs
+		o.Broker.Container = true
 
 		if own := o.Broker.Logger; own != nil {
 			log = slog.New(slog.NewMultiHandler(log.Handler(), own.Handler()))

@@ -22,7 +22,8 @@ import (
 // txnStep runs an operation on the shard of a transactional ID, on the loop, and applies its
 // effects.
 func (tc *Transactions) txnStep(r *transport.Request, id string, step func(tc *Transactions, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
-	return eventloop.Call(tc.Loop, func() wire.Code {
+	var reason string
+	result, err := eventloop.Call(tc.Loop, func() wire.Code {
 		sh, code := tc.shardOn(r.NodeID, id)
 		if sh == nil {
 			if id == "" {
@@ -34,9 +35,16 @@ func (tc *Transactions) txnStep(r *transport.Request, id string, step func(tc *T
 		if wire.Code(c) == wire.None {
 			tc.producers[id] = producer{display.Bounded(r.ClientID), r.Session.Owner, r.Session.ID}
 		}
+		if wire.Code(c) == wire.CoordinatorNotAvailable && sh.log.UnderMinISR() {
+			reason = "in " + sh.log.Topic + " (see transaction.state.log.min.isr), " + sh.log.ExplainMinISR()
+		}
 		tc.apply(tc.Clock.Now(), sh, fx)
 		return wire.Code(c)
 	})
+	if err == nil && reason != "" {
+		r.Explain(result, reason)
+	}
+	return result, err
 }
 
 // fencedBefore replaces PRODUCER_FENCED with INVALID_PRODUCER_EPOCH for request versions below

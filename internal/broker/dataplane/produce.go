@@ -2,7 +2,6 @@ package dataplane
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -258,9 +257,9 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		}
 		return
 	}
-	if p.req.Acks == -1 && len(s.ISR) < metadata.EffectiveMinISR(e.topicMeta.Configs.MinInsyncReplicas, len(s.Replicas)) {
+	if p.req.Acks == -1 && e.topicMeta.MinISR.Rejects(s) {
 		e.reject(wire.NotEnoughReplicas, part.LogStart())
-		r.Explain(wire.NotEnoughReplicas, fmt.Sprintf("the in-sync replicas are %v; min.insync.replicas is %d", s.ISR, e.topicMeta.Configs.MinInsyncReplicas))
+		r.Explain(wire.NotEnoughReplicas, e.topicMeta.MinISR.Explain(s))
 		return
 	}
 	res, err := part.AppendIfRoom(now, e.batch, o)

@@ -33,7 +33,7 @@ type Partition struct {
 	log      *partitionlog.Log
 	files    *datadir.Log // nil without a data directory
 	replicas *replication // nil until a replica differs from the log
-	minISR   int32        // min.insync.replicas; changed only on the control loop
+	minISR   MinISR       // of its topic; changed only on the control loop
 	watchers []Watcher    // notified once, at the next change
 	blocked  []blockedReader
 
@@ -165,7 +165,7 @@ func (p *Partition) Delete() {
 	p.changed()
 }
 
-func (p *Partition) setConfig(c partitionlog.Config, minISR int32) {
+func (p *Partition) setConfig(c partitionlog.Config, minISR MinISR) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.log.SetConfig(c)
@@ -173,18 +173,13 @@ func (p *Partition) setConfig(c partitionlog.Config, minISR int32) {
 	p.store.Guard.Freed() // the retention may be shorter
 }
 
-// UnderMinISR reports whether the ISR is smaller than min.insync.replicas, in which case writes
-// with acks=all fail. The caller runs on the loop, which changes both values, or holds p.mu.
-func (p *Partition) UnderMinISR() bool {
-	s := p.State.Load()
-	return len(s.ISR) < EffectiveMinISR(p.minISR, len(s.Replicas))
-}
-
 // updateHighWatermark stops the high watermark while the ISR is too small, and limits it to the end
 // of a stalled follower's log. As in Kafka, it runs when the ISR changes and on each append, but
 // not when only min.insync.replicas changes. The caller holds p.mu.
 func (p *Partition) updateHighWatermark() {
-	if under := p.UnderMinISR(); !under && p.State.Load().awaitsFollower() {
+	// The cap applies in every release, so an unreachable minimum hides no records with acks=1.
+	s := p.State.Load()
+	if under := len(s.ISR) < p.minISR.capped(s); !under && s.awaitsFollower() {
 		p.log.AdvanceHighWatermark(p.replicatedEnd())
 	} else {
 		p.log.HoldHighWatermark(under)

@@ -30,7 +30,7 @@ type partitionChange struct {
 	before *PartitionState
 	PartitionState
 	m       *Snapshot
-	minISR  int  // see Topic.minISR
+	minISR  int  // see Topic.controllerMinISR
 	unclean bool // unclean.leader.election.enable is set, or an unclean election was requested
 }
 
@@ -43,7 +43,7 @@ func (p *Partition) After(m *Snapshot, edit func(*PartitionState)) *PartitionSta
 // AfterElection is like After, but unclean determines whether an election may be unclean.
 func (p *Partition) AfterElection(m *Snapshot, unclean bool, edit func(*PartitionState)) *PartitionState {
 	t, s := m.Topic(p.Topic), p.State.Load()
-	c := partitionChange{before: s, PartitionState: *s, m: m, minISR: t.minISR(t.Partitions[0].State.Load()), unclean: unclean}
+	c := partitionChange{before: s, PartitionState: *s, m: m, minISR: t.controllerMinISR(t.Partitions[0].State.Load()), unclean: unclean}
 	edit(&c.PartitionState)
 	inSync := c.ISR
 	c.ISR = slices.DeleteFunc(slices.Clone(c.ISR), func(id int32) bool { return !m.IsAlive(id) })
@@ -55,7 +55,7 @@ func (p *Partition) AfterElection(m *Snapshot, unclean bool, edit func(*Partitio
 		one := c.PartitionState
 		c.before = &one
 		if p.Index == 0 {
-			c.minISR = t.minISR(&one)
+			c.minISR = t.controllerMinISR(&one)
 		}
 		c.build()
 	}
@@ -184,14 +184,11 @@ func (c *partitionChange) updateLastKnownLeader() {
 	}
 }
 
-// EffectiveMinISR returns min.insync.replicas, capped at the partition's number of replicas.
-func EffectiveMinISR(minISR int32, replicas int) int { return min(int(minISR), replicas) }
-
-// minISR returns min.insync.replicas as Kafka's controller applies it to every partition of a
+// controllerMinISR returns the minimum as Kafka's controller applies it to every partition of a
 // topic: capped at the number of replicas of the first partition, before the change. So a
 // reassignment to fewer replicas can leave brokers in the ELR.
-func (t *Topic) minISR(first *PartitionState) int {
-	return EffectiveMinISR(t.Configs.MinInsyncReplicas, len(first.Replicas))
+func (t *Topic) controllerMinISR(first *PartitionState) int {
+	return t.MinISR.capped(first)
 }
 
 func (s *PartitionState) Reassigning() bool { return len(s.Adding)+len(s.Removing) > 0 }

@@ -36,6 +36,7 @@ type Topic struct {
 	Internal   bool
 	Partitions []*Partition
 	Configs    *config.Topic
+	MinISR     MinISR    // derived from Configs
 	Since      time.Time // when it was added to the cluster, in wall-clock time
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -19,8 +20,10 @@ import (
 // Options configures a Store.
 type Options struct {
 	Config    *config.Cluster
-	Features  []wire.Feature // of the release
-	Brokers   []*Broker      // in ascending order of ID
+	Release   *release.Release // nil for the default release
+	Container bool             // the cluster replaces containers; see MinISR
+	Features  []wire.Feature   // of the release
+	Brokers   []*Broker        // in ascending order of ID
 	Seed      uint64
 	MaxMemory int64           // the limit for all logs together; 0 for none
 	Guard     *memguard.Guard // nil if the process has no limit
@@ -42,6 +45,8 @@ type Store struct {
 
 	current       concurrent.Pointer[Snapshot]
 	firstID       int32
+	release       *release.Release
+	container     bool
 	supported     []wire.Feature
 	brokerValues  concurrent.Pointer[map[int32]*config.Values] // by node ID
 	clusterValues concurrent.Pointer[config.Values]            // of firstID
@@ -64,6 +69,7 @@ type Store struct {
 func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
 	st := &Store{Env: e, Journal: j, Guard: o.Guard, Configs: o.Config, supported: o.Features, Rand: rand.New(rand.NewPCG(o.Seed, 0))}
 	st.Codecs = &sync.Pool{New: func() any { return new(partitionlog.Codecs) }}
+	st.release, st.container = o.Release, o.Container
 	st.memory.limit = o.MaxMemory
 	id := st.NewUUID()
 	st.ClusterID = base64.RawURLEncoding.EncodeToString(id[:])

@@ -85,6 +85,7 @@ func (st *Store) CreateTopics(plans []*TopicPlan) {
 func (st *Store) addTo(m *Snapshot, t *Topic, assignments [][]int32) {
 	cfg, now := logConfig(t.Configs, st.ClusterConfig()), st.Clock.NowMillis()
 	st.touch(t.Name)
+	t.MinISR = st.minISROf(t)
 	t.Partitions = slices.Grow(t.Partitions, len(assignments))
 	partitions := make([]Partition, len(assignments))
 	for i, replicas := range assignments {
@@ -93,10 +94,11 @@ func (st *Store) addTo(m *Snapshot, t *Topic, assignments [][]int32) {
 		p.seed.Seed(st.Rand.Uint64(), 0)
 		p.random = *rand.New(&p.seed)
 		p.log = partitionlog.New(cfg, now, &p.random)
-		p.minISR = t.Configs.MinInsyncReplicas
+		p.minISR = t.MinISR
 		p.State.Store(newPartitionState(replicas, m))
 		p.log.NewLeaderEpoch(p.State.Load().Epoch, p.State.Load().Leader)
 		p.updateHighWatermark()
+		st.warnOfMinISR(p)
 		t.Partitions = append(t.Partitions, p)
 	}
 }
@@ -106,6 +108,7 @@ func (st *Store) PartitionsChanged(states map[*Partition]*PartitionState) {
 	st.Change(func(*Snapshot) {
 		for p, s := range states { // the order does not matter, because partitions are independent
 			p.setState(s)
+			st.warnOfMinISR(p) // a reassignment can remove replicas
 		}
 	})
 }
@@ -152,13 +155,15 @@ func (st *Store) TopicConfigsChanged(names []string) {
 			st.touch(name)
 			changed := *t
 			changed.Configs = st.Configs.Topic(name)
+			changed.MinISR = st.minISROf(&changed)
 			st.warnOfTopicConfigs(&changed)
 			for _, p := range t.Partitions {
 				if s := *p.State.Load(); len(s.ELR) > 0 && changed.Configs.MinInsyncReplicas != t.Configs.MinInsyncReplicas {
 					s.ELR, s.LastKnownELR = nil, nil // the ELR was based on the old value
 					p.setState(&s)
 				}
-				p.setConfig(logConfig(changed.Configs, st.ClusterConfig()), changed.Configs.MinInsyncReplicas)
+				p.setConfig(logConfig(changed.Configs, st.ClusterConfig()), changed.MinISR)
+				st.warnOfMinISR(p)
 			}
 			m.Put(&changed)
 		}

@@ -185,7 +185,7 @@ func (p *partition) destination(name string) (*metadata.Partition, obstacle) {
 	switch state := dest.State.Load(); {
 	case state.Leader < 0:
 		return nil, obstacle{reason: fmt.Sprintf("%s-%d has no leader", display.Name(name), dest.Index), timeout: leaderTimeout}
-	case len(state.ISR) < metadata.EffectiveMinISR(topic.Configs.MinInsyncReplicas, len(state.Replicas)):
+	case topic.MinISR.Rejects(state):
 		return nil, obstacle{reason: fmt.Sprintf("partition %d has fewer in-sync replicas than min.insync.replicas", dest.Index)}
 	}
 	if err := m.Meta.Guard.CheckWrite(); err != nil {

@@ -62,6 +62,12 @@ func (c *Cluster) IgnoredDynamic() (found IgnoredDynamic) {
 	return found
 }
 
+// IsStatic reports whether a config was set for all brokers at the start.
+func (c *Cluster) IsStatic(name string) bool {
+	_, set := c.start.Static[name]
+	return set
+}
+
 // IsDynamic reports whether the first broker has a dynamic value for a config, either its own or
 // the cluster's.
 func (c *Cluster) IsDynamic(name string) bool {

@@ -42,6 +42,7 @@ func (g *group) build(o Options, ports *hostPorts) *Cluster {
 	for _, s := range g.brokers {
 		s.otherRelease = s.image.namesOtherRelease(c.Version)
 	}
+	c.Container = true
 	c.ImmediateAutoCreate = g.brokers[0].image.vendor.Defaults().ImmediateAutoCreate
 	c.Listeners = g.chooseListeners()
 	c.Brokers = g.buildBrokers(c.Listeners, ports)

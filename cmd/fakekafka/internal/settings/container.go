@@ -33,6 +33,8 @@ type Image struct {
 	Lenient bool
 	// HasDataDir says that -data-dir is given, so no message advises it.
 	HasDataDir bool
+
+	fromVariables bool // AddContainer has returned it
 }
 
 // AddContainerFile adds the settings of a properties file inside a container.
@@ -71,6 +73,8 @@ func (s Set) AddContainer(c Container) (Image, error) {
 	image := Image{
 		ClusterID: cmp.Or(env.take("cluster.id").value, env.take("kraft.cluster.id").value, vars["CLUSTER_ID"]),
 		Topics:    TopicList(env.take("create.topics").value, c.Environ),
+
+		fromVariables: true,
 	}
 	delete(env, "create.topics.separator")
 	for name, e := range env {

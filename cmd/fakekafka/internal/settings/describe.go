@@ -39,6 +39,7 @@ func (s Set) Describe(base clusterspec.Spec, image Image, flags clusterspec.Spec
 		topics[i].Configs = lastOfEach(topics[i].Configs)
 	}
 	added := clusterspec.Spec{ID: image.ClusterID, Topics: topics, ZooKeeper: new(s.UsesZooKeeper(image, version)), Settings: s.resolve(version, d)}
+	added.Container = image.fromVariables
 	return d.spec.Merge(added), nil
 }
 
