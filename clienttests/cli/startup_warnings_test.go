@@ -88,3 +88,15 @@ func TestRunSaysWhichListenerGetsThePort(t *testing.T) {
 	require.Regexp(t, "if clients expect SSL there, put OUT first", startupWarnings(t, env(inFirst, "SSL"), "-env", "-port", port))
 	require.Empty(t, startupWarnings(t, env(outFirst, "SSL"), "-env", "-port", port))
 }
+
+func TestWarningNamesTheMissingListenerPrefix(t *testing.T) {
+	t.Parallel()
+	warnings := func(setting string) []string {
+		return startupWarnings(t, nil, "-tls", "-user", "ada:secret", "-config", setting+"=required")
+	}
+	const prefixed = "listener.name.sasl_ssl.ssl.client.auth"
+	got := warnings("ssl.client.auth")
+	require.Len(t, got, 1)
+	require.Contains(t, got[0], "set "+prefixed)
+	require.Empty(t, warnings(prefixed))
+}

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
@@ -185,12 +184,14 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 		case name == "zookeeper.connect" && o.usesZooKeeper():
 		case noEffect && config.IsTuning(name):
 			tuning = append(tuning, name)
-		case noEffect || realm.Unused(name):
-			ctx := context.Background()
-			if !noEffect {
-				ctx = harmless.UnusedSetting.About(name)
-			}
-			o.Logger.WarnContext(ctx, "this Kafka config has no effect in fakekafka", "config", name, "value", catalog.Redact(name, o.Config[name]))
+		case noEffect:
+			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", catalog.Redact(name, o.Config[name]))
+		case realm.Unused(name) && len(realm.PrefixedForms(name)) > 0:
+			text := "as in Kafka, this config has no effect on a SASL_SSL listener without its prefix; set " + strings.Join(realm.PrefixedForms(name), " and ")
+			o.Logger.WarnContext(harmless.UnusedSetting.About(name), text, "config", name)
+		case realm.Unused(name):
+			o.Logger.WarnContext(harmless.UnusedSetting.About(name), "this Kafka config has no effect on this cluster's listeners",
+				"config", name, "value", catalog.Redact(name, o.Config[name]))
 		}
 	}
 	for _, user := range o.Security.Replaced {

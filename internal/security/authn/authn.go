@@ -72,13 +72,14 @@ type Realm struct {
 	Policies   []*Policy    // one per listener, in order
 	Rejections Rejections
 
-	ignored []string // see ignoredSettings
+	ignored  []string            // see ignoredSettings
+	prefixed map[string][]string // see PrefixedForms
 }
 
 // NewRealm sets up the listeners. config holds broker settings whose types have been checked.
 // clock returns the Unix milliseconds by which delegation tokens expire.
 func NewRealm(o Options, listeners []listener.Listener, config map[string]string, clock func() int64) (*Realm, error) {
-	r, used := new(Realm), map[string]bool{}
+	r, used := &Realm{prefixed: map[string][]string{}}, map[string]bool{}
 	for user, password := range o.Users {
 		r.Users.SetPassword(user, password)
 	}

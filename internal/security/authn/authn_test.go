@@ -124,3 +124,16 @@ func TestLoginUsesAMechanismOfTheUser(t *testing.T) {
 		require.Equal(t, want, got)
 	}
 }
+
+func TestPrefixedForms(t *testing.T) {
+	const plain, prefixed = "ssl.client.auth", "listener.name.b.ssl.client.auth"
+	forms := func(o Options, config map[string]string) []string {
+		r, err := NewRealm(o, []listener.Listener{{Name: "B", Protocol: listener.SASLSSL, Bind: listener.Addr{Host: "127.0.0.1"}}}, config, nil)
+		require.NoError(t, err)
+		return r.PrefixedForms(plain)
+	}
+	require.Equal(t, []string{prefixed}, forms(Options{}, map[string]string{plain: "requested"}))
+	require.Empty(t, forms(Options{}, map[string]string{plain: "none"}))
+	require.Empty(t, forms(Options{}, map[string]string{plain: "required", prefixed: "none"}))
+	require.Empty(t, forms(Options{MutualTLS: true}, map[string]string{plain: "required"}))
+}

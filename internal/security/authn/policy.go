@@ -53,6 +53,10 @@ func (p *Policy) configureTLS(r *Realm, o Options, s settings) (err error) {
 	case auth == "requested":
 		p.clientAuth = tls.VerifyClientCertIfGiven
 	}
+	asksForCertificate := given == "required" || given == "requested"
+	if asksForCertificate && p.clientAuth == tls.NoClientCert { // only for lack of the prefix
+		r.prefixed[key] = append(r.prefixed[key], s.prefix+key)
+	}
 	s.useIf(p.RequiresCertificate() == (given == "required") && (p.clientAuth == tls.NoClientCert) == (given == "none"), key)
 	for _, name := range listener.List(s.use("ssl.enabled.protocols")) {
 		i := slices.Index([]string{"TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"}, name)

@@ -52,6 +52,10 @@ func ignoredSettings(config map[string]string, used map[string]bool) (keys []str
 	return keys
 }
 
+// PrefixedForms returns the names that a setting needs on the SASL_SSL listeners that ignore it for
+// lack of their prefix.
+func (r *Realm) PrefixedForms(setting string) []string { return r.prefixed[setting] }
+
 // Unused reports whether a setting belongs to a protocol, mechanism or listener that the cluster
 // lacks, or is overridden on every listener.
 func (r *Realm) Unused(setting string) bool {
