@@ -107,7 +107,7 @@ func (s *service) classify() {
 
 // seemsToStartBroker decides about a Kafka image if no command that could be read starts a broker.
 func (s *service) seemsToStartBroker() bool {
-	if s.setup.keepsRunning != "" && !s.setup.opaque {
+	if s.setup.keepsRunning() != "" && !s.setup.opaque {
 		return false
 	} else if len(s.Entrypoint)+len(s.Command) > 0 {
 		return s.hasBrokerVariables() && (len(s.Ports) > 0 || s.setup.unreadScript && len(s.setup.actions) == 0)
@@ -133,10 +133,10 @@ func (s *service) readCommands() (started *launch) {
 			s.skip("cannot read its command: %v", err)
 		}
 	}
-	s.setup.keepsRunning = s.idles(s.commandLine())
+	s.setup.idler = s.idles(s.commandLine())
 	read(s.commandLine())
 	main := s.setup // the other commands do not decide what the container runs
-	defer func() { s.setup.keepsRunning, s.setup.opaque = main.keepsRunning, main.opaque }()
+	defer func() { s.setup.server, s.setup.idler, s.setup.opaque = main.server, main.idler, main.opaque }()
 	for _, hook := range s.PostStart {
 		read(hook.Command)
 	}
@@ -160,8 +160,10 @@ func (s *service) readCommands() (started *launch) {
 // readCall notes what a program that is not a broker would do.
 func (s *service) readCall(c script.Call) {
 	isKafka := s.image.role == brokerRole
-	if s.keepsRunning(c) {
-		s.setup.keepsRunning = c.Name
+	if isServer(c) {
+		s.setup.server = c.Name
+	} else if s.isIdler(c) {
+		s.setup.idler = c.Name
 	}
 	switch {
 	case s.image.role == registryRole && startsRegistry(c):

@@ -108,3 +108,24 @@ func TestSetupServicesThatCannotBeRead(t *testing.T) {
 		}
 	}
 }
+
+func TestSetupServiceThatIdlesAfterItsWork(t *testing.T) {
+	summary := func(o Options, rest string) (row, log string) {
+		setup := `s: {image: apache/kafka, depends_on: [kafka], command: [sh, -c, "kafka-topics --create --topic t; ` + rest + `"]}`
+		plan, log, err := load(t, o, services(crossedPorts, setup))
+		require.NoError(t, err)
+		return string(plan.Services[1].Status) + ": " + plan.Services[1].Detail, log
+	}
+	for _, idle := range []string{"sleep infinity", "sleep 1d", "tail -f /dev/null", "while true; do sleep 1; done"} {
+		row, log := summary(Options{}, idle)
+		require.Equal(t, "replaced: topic t", row, idle)
+		require.NotContains(t, log, "-compose-containers", idle)
+
+		row, _ = summary(onGateway(false), idle)
+		require.Contains(t, row, "left to you", idle)
+	}
+	for _, busy := range []string{"connect-distributed c.properties & sleep infinity", "/own/start & sleep infinity", "kafka-acls --add; sleep infinity"} {
+		row, _ := summary(Options{}, busy)
+		require.Contains(t, row, "left to you", busy)
+	}
+}

@@ -70,7 +70,7 @@ func (s *service) isDebeziumCommand(c script.Call) bool {
 func (s *service) readDebeziumCommand(c script.Call) {
 	switch flags := parseArguments(c.Args[1:], "p", "r", "c"); {
 	case c.Args[0] == "watch-topic":
-		s.setup.keepsRunning = c.Args[0]
+		s.setup.server = c.Args[0]
 	case c.Args[0] == "create-topic":
 		s.addTopic(action{server: dockerimage.ReadVariables(c.Environ())["KAFKA_BROKER"]}, c.Args[0], append(flags.operands, "")[0],
 			cmp.Or(flags.value("p"), "1"), cmp.Or(flags.value("r"), "1"), []string{"cleanup.policy=" + cmp.Or(flags.value("c"), "delete")})

@@ -116,6 +116,6 @@ func (p *project) warnOfNeeds() {
 func (g *group) leaveSetup() {
 	g.actions = slices.DeleteFunc(g.actions, func(a ownedAction) bool {
 		s := a.owner
-		return a.topic != nil && s.node == nil && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning != "")
+		return a.topic != nil && s.node == nil && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning() != "")
 	})
 }

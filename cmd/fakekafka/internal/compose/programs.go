@@ -16,8 +16,8 @@ var servers = regexp.MustCompile(`^(connect-(distributed|standalone|mirror-maker
 // longSleep is the number of seconds from which sleep keeps a container alive rather than waits for another.
 const longSleep = 600
 
-// keepsRunning reports whether a program runs until it is stopped.
-func (s *service) keepsRunning(c script.Call) bool {
+// isIdler reports whether a program only keeps its container alive.
+func (s *service) isIdler(c script.Call) bool {
 	switch flags := parseArguments(c.Args); c.Name {
 	case "sleep":
 		text := strings.Join(c.Args, "")
@@ -30,6 +30,13 @@ func (s *service) keepsRunning(c script.Call) bool {
 		return flags.has("f", "F", "follow")
 	case "cat":
 		return len(c.Args) == 0 && (s.Tty || s.StdinOpen)
+	}
+	return false
+}
+
+// isServer reports whether a program works until it is stopped.
+func isServer(c script.Call) bool {
+	switch flags := parseArguments(c.Args); c.Name {
 	case "kcat", "kafkacat":
 		return flags.has("C", "G") && !flags.has("e")
 	case "rpk":

@@ -142,8 +142,8 @@ func (s *service) summary() Service {
 	switch {
 	case s.role == setupRole && s.setup.incomplete:
 		return row(Left, strings.TrimPrefix(done+"; see the warnings", "; "))
-	case s.role == setupRole && s.setup.keepsRunning != "":
-		return row(Left, strings.TrimSuffix("runs "+s.setup.keepsRunning+"; replaced: "+done, "; replaced: "))
+	case s.role == setupRole && s.setup.keepsRunning() != "" && !s.isFinishedSetup():
+		return row(Left, strings.TrimSuffix("runs "+s.setup.keepsRunning()+"; replaced: "+done, "; replaced: "))
 	case s.role == setupRole && done == "" && !s.setup.opaque:
 		return row(NotNeeded, "it creates nothing")
 	case s.role == setupRole && !s.setup.opaque:
@@ -155,6 +155,13 @@ func (s *service) summary() Service {
 		return row(Left, "built from source")
 	}
 	return row(Left, s.Image)
+}
+
+// isFinishedSetup reports whether a setup service has nothing left to do but idle. It stays if
+// containers are served, because the user may run Kafka's tools in it with "docker compose exec".
+func (s *service) isFinishedSetup() bool {
+	mayServe := s.setup.server != "" || s.setup.opaque || len(s.Ports) > 0
+	return len(s.setup.actions) > 0 && !mayServe && !s.project.containers
 }
 
 func (s *service) usesZooKeeper() bool { return s.node != nil && len(s.node.zooKeepers) > 0 }

@@ -21,7 +21,8 @@ type setup struct {
 	unreadScript   bool // a script could not be read, so it may do anything
 	opaque         bool // the main command runs a program about which nothing is known
 	startsRegistry bool
-	keepsRunning   string   // what runs until the container is stopped, or ""
+	server         string   // the program that works until the container is stopped, or ""
+	idler          string   // what only keeps the container alive, such as sleep, or ""
 	created        []string // the topics and users that were taken over
 }
 
@@ -32,6 +33,9 @@ type action struct {
 	accounts          []authn.Account // of one user
 	property, value   string
 }
+
+// keepsRunning returns what runs until the container is stopped, or "".
+func (s setup) keepsRunning() string { return cmp.Or(s.server, s.idler) }
 
 func (s setup) summary() string { return textfmt.JoinFirst(s.created, 4) }
 
