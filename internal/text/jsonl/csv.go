@@ -24,20 +24,22 @@ var csvDialects = []struct {
 	{'|', "CSV with vertical bars", " --ifs pipe"},
 }
 
-// checkNotCSV returns an error if the next line is a row of CSV. It consumes no input, and waits for
-// the end of the line only if that starts no JSON object.
-func checkNotCSV(in *bufio.Reader) error {
+// peekText returns the next line if it is neither JSON, a comment nor binary data. It consumes no
+// input, and waits for the end of the line only if that starts no JSON object.
+func peekText(in *bufio.Reader) ([]byte, error) {
 	if first, _ := in.Peek(1); bytes.ContainsAny(first, "{[/") {
-		return nil
+		return nil, nil
 	}
 	line, err := peekLine(in)
-	if err != nil {
-		return err
-	}
 	isBinary := bytes.ContainsFunc(line, func(c rune) bool { return c != '\t' && unicode.IsControl(c) })
-	if isBinary || json.Valid(line) || bytes.HasPrefix(line, []byte("# ")) {
-		return nil
+	if err != nil || isBinary || json.Valid(line) || bytes.HasPrefix(line, []byte("# ")) {
+		return nil, err
 	}
+	return line, nil
+}
+
+// checkNotCSV returns an error if the line is a row of CSV.
+func checkNotCSV(line []byte) (err error) {
 	most := 1
 	for _, d := range csvDialects {
 		rows := csv.NewReader(bytes.NewReader(line))

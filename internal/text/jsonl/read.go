@@ -13,7 +13,8 @@ import (
 type Options struct {
 	Format Format
 	// Setting shows users how to choose a format. It has one verb for the format's word, as in
-	// "-load-format %s", which is the default.
+	// "-load-format %s", which is the default. Only with the default do errors advise other
+	// uses of the command.
 	Setting string
 	// Warn receives each kind of warning once. The text starts with "line N". It may be nil.
 	Warn func(text string)
@@ -32,7 +33,7 @@ type Reader struct {
 
 // NewReader returns a Reader that has not read anything yet.
 func NewReader(input io.Reader, o Options) *Reader {
-	return &Reader{options: o, scanner: newScanner(input), shape: o.Format.Shape}
+	return &Reader{options: o, scanner: newScanner(input, o.Setting == ""), shape: o.Format.Shape}
 }
 
 // Next returns the next record, which owns its memory, as soon as the input has its last byte. It

@@ -24,6 +24,9 @@ type scanner struct {
 	started bool
 	value   []byte // reused
 
+	forCommand bool   // advice may name the command
+	separator  string // the key separator that the first line may have, or ""
+
 	line      int
 	returns   int  // carriage returns since the last other byte
 	lineTaken bool // a top-level value has ended on this line
@@ -35,8 +38,8 @@ type scanner struct {
 	start, element int // of the last value, as in Record
 }
 
-func newScanner(input io.Reader) *scanner {
-	return &scanner{in: bufio.NewReaderSize(input, 64<<10), line: 1}
+func newScanner(input io.Reader, forCommand bool) *scanner {
+	return &scanner{in: bufio.NewReaderSize(input, 64<<10), line: 1, forCommand: forCommand}
 }
 
 // next returns a valid JSON value, or io.EOF. The next call reuses the value's memory.
@@ -50,7 +53,7 @@ func (s *scanner) next() ([]byte, error) {
 	isFirst := s.start == 0 && s.arrays == 0
 	s.start = s.line
 	if isFirst {
-		if err := checkNotCSV(s.in); err != nil {
+		if err := s.checkFirstLine(); err != nil {
 			return nil, s.invalid(err)
 		}
 	}
@@ -59,12 +62,28 @@ func (s *scanner) next() ([]byte, error) {
 	}
 	if !json.Valid(s.value) {
 		if isFirst && s.value[0] != '{' { // perhaps a title, or a single column
-			return nil, fmt.Errorf("%w; if the input is CSV, "+convertCSV, s.syntaxError(), "")
+			return nil, fmt.Errorf("%w%s; if the input is CSV, "+convertCSV, s.syntaxError(), s.orKeyed(s.separator), "")
 		}
 		return nil, s.syntaxError()
 	}
 	s.afterItem, s.lineTaken = true, s.arrayLine == 0
 	return s.value, nil
+}
+
+// checkFirstLine returns an error that names the format of input other than JSON, if it is known.
+func (s *scanner) checkFirstLine() error {
+	line, err := peekText(s.in)
+	if err != nil {
+		return err
+	}
+	if separator := separatorBeforeJSON(line); separator != "" {
+		return fmt.Errorf("the line has a key and the separator %q before its JSON value; %s", separator, s.keyedAdvice(separator))
+	}
+	s.separator = separatorInText(line)
+	if err := checkNotCSV(line); err != nil {
+		return fmt.Errorf("%w%s", err, s.orKeyed(s.separator))
+	}
+	return nil
 }
 
 // invalid adds the position of the last value to an error.
@@ -101,7 +120,7 @@ func (s *scanner) skipToValue() (err error) {
 		switch inArray := s.arrayLine > 0; {
 		case unicode.IsSpace(c) || c == '\ufeff':
 		case s.lineTaken:
-			return &LineError{Line: s.line, Err: fmt.Errorf("unexpected %q after a record; %s", c, layoutAdvice)}
+			return &LineError{Line: s.line, Err: fmt.Errorf("unexpected %q after a record; %s%s", c, layoutAdvice, s.orKeyed(separatorAfterRecord(c)))}
 		case !inArray && c == '[':
 			s.arrayLine, s.afterItem, s.elements = s.line, false, 0
 			s.arrays++
