@@ -37,6 +37,7 @@ func TestAPI(t *testing.T) {
 	t.Run("brokers", testBrokers)
 	t.Run("leader", testMoveLeader)
 	t.Run("compact", testCompact)
+	t.Run("set config", testSetConfig)
 	t.Run("counts", testRecordCounts)
 	t.Run("reset", testReset)
 	t.Cleanup(func() {

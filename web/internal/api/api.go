@@ -59,6 +59,7 @@ func (s *server) routes() map[string]endpoint {
 		"DELETE /api/v1/topics/{topic}/records":   s.emptyTopic,
 		"GET /api/v1/topics/{topic}/wait/records": s.waitRecords,
 		"GET /api/v1/topics/{topic}/configs":      s.topicConfigs,
+		"POST /api/v1/topics/{topic}/configs":     s.setTopicConfig,
 		"GET /api/v1/topics/{topic}/groups":       s.topicGroups,
 		"POST /api/v1/topics/{topic}/partitions":  s.growTopic,
 		"POST /api/v1/topics/{topic}/leader":      s.moveLeader,

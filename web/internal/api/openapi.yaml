@@ -277,15 +277,24 @@ paths:
       operationId: listTopicConfigs
       summary: List the configs that apply to a topic
       responses:
-        "200":
-          description: The configs, sorted by name.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [configs]
-                properties:
-                  configs: {type: array, items: {$ref: "#/components/schemas/Config"}}
+        "200": {$ref: "#/components/responses/Configs"}
+        4XX: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: setTopicConfig
+      summary: Set or reset one config of a topic
+      description: An invalid value gets status 400 with Kafka's error, and changes nothing.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, value]
+              properties:
+                name: {type: string}
+                value: {type: string, nullable: true, description: "With null, the broker's value or the default applies again."}
+      responses:
+        "200": {$ref: "#/components/responses/Configs"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/topics/{topic}/groups:
     parameters: [{$ref: "#/components/parameters/Topic"}]
@@ -1223,6 +1232,15 @@ components:
               count: {type: integer, minimum: 1, maximum: 100000, description: "This many records with any content, in place of expect and records. Only for a wait."}
 
   responses:
+    Configs:
+      description: The configs, sorted by name.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [configs]
+            properties:
+              configs: {type: array, items: {$ref: "#/components/schemas/Config"}}
     Error:
       description: |
         400: invalid request. 401: missing or wrong token. 403: wrong Host or Origin. 404: not found.
