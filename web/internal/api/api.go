@@ -69,7 +69,7 @@ func (s *server) routes() map[string]endpoint {
 		"GET /api/v1/schema":   s.getSchema,
 
 		"GET /api/v1/groups":                                  s.listGroups,
-		"GET /api/v1/groups/{group}":                          s.getGroup,
+		"GET /api/v1/groups/{group}":                          s.getGroupOrPageGroup,
 		"DELETE /api/v1/groups/{group}":                       s.deleteGroup,
 		"GET /api/v1/groups/{group}/chart":                    s.chart,
 		"POST /api/v1/groups/{group}/handled":                 s.keeps(s.markHandled),

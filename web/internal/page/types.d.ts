@@ -18,7 +18,7 @@ interface Topic extends TopicSummary { partitions: Partition[]; subjects?: { key
 interface Partition { partition: number; leader: number; start_offset: number; stable_offset: number; end_offset: number; records: number; bytes: number }
 interface TopicConfig { name: string; value: string; source: string; default: string }
 interface RecordPage { records: KafkaRecord[]; next?: string; resume: string }
-interface RecordHeader { key: string; value?: string | null; value_base64?: string }
+interface RecordHeader { key: string; key_base64?: string; value?: string | null; value_base64?: string }
 interface KafkaRecord {
   partition: number; offset: number; timestamp: number; headers: RecordHeader[]; uncommitted?: string;
   key?: string | null; key_base64?: string; value?: string | null; value_base64?: string;
@@ -32,7 +32,10 @@ interface Schema { version: number; id: number; type: string; schema: string; re
 interface SchemaReference { name: string; subject: string; version: number }
 
 interface GroupSummary { id: string; protocol: string; state: string; epoch: number; member_count: number; lag: number }
-interface Group extends GroupSummary { assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[] }
+interface Group extends GroupSummary {
+  assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[];
+  disconnected: string[]; // only for the page; see pageGroup in ../api/group_page.go
+}
 interface Member {
   id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions;
   label: string; process_end?: "crashed" | "exited"; active_tasks?: string[]; standby_tasks?: string[];

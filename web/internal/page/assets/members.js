@@ -20,10 +20,14 @@ export function waitingRows(cluster, id) {
   });
 }
 
-/** The coordinator's state of a member says nothing about its process. @param {Member} m */
-function memberBadge(m) {
+/**
+ * The coordinator's state of a member says nothing about its process.
+ * @param {Member} m @param {boolean} disconnected
+ */
+function memberBadge(m, disconnected) {
   if (m.process_end === "crashed") return badge("Crashed", "bad");
   if (m.process_end === "exited") return badge("Exited", "warn");
+  if (disconnected) return badge("Disconnected", "bad");
   return m.paused ? badge("Paused", "bad") : stateBadge(m.state);
 }
 
@@ -32,17 +36,20 @@ export function membersCard(groupId) {
   /** @param {string} label @param {string} member */
   const button = (label, member) => action(label, member, () => post(path`groups/${groupId()}/members/${member}/${label.toLowerCase()}`));
 
+  /** @type {Set<string>} */
+  let disconnected = new Set();
   const members = table(["Client", "Member ID", "State", ">Epoch", "Partitions", ""], (/** @type {Member} */ m) => {
     const revoking = partitions(m.revoking);
+    const running = !m.process_end && !disconnected.has(m.id);
     return [
       el("span", {}, m.label, !!m.instance_id && el("span", "muted", ` (instance ${m.instance_id})`)),
       el("code", { className: "clip short muted", title: m.id }, m.id),
-      memberBadge(m),
+      memberBadge(m, disconnected.has(m.id)),
       String(m.epoch),
       el("span", {}, partitions(m.owned) || el("span", "muted", "none"), !!revoking && el("span", "warn", ` (revoking ${revoking})`),
         !!m.active_tasks && el("div", "muted", `Active tasks: ${m.active_tasks.join(", ")}`),
         !!m.standby_tasks && el("div", "muted", `Standby tasks: ${m.standby_tasks.join(", ")}`)),
-      el("div", "row", m.paused ? button("Resume", m.id) : !m.process_end && button("Pause", m.id), button("Evict", m.id)),
+      el("div", "row", m.paused ? button("Resume", m.id) : running && button("Pause", m.id), button("Evict", m.id)),
     ];
   }, empty("No members", "Consumers appear here when they join the group."), 20);
   const others = el("div");
@@ -51,6 +58,7 @@ export function membersCard(groupId) {
     node: card("Members", [], members.node, others),
     /** @param {Group} group @param {Cluster} cluster */
     update(group, cluster) {
+      disconnected = new Set(group.disconnected);
       members.update(group.members.toSorted((a, b) => a.label.localeCompare(b.label, "en", { numeric: true })));
       // A paused client stays paused after its session has expired.
       const outside = cluster.paused_clients.filter((client) => !group.members.some((m) => m.client_id === client));

@@ -92,7 +92,7 @@ export function groupView(id) {
     node: el("div", "stack", el("div", "row", title, links), diagnoses.node, summary, members.node, offsetsCard, archivedCard),
     async update(cluster) {
       /** @type {[Group, void]} */
-      const [group] = await Promise.all([get(path`groups/${id}`), diagnoses.update(cluster)]);
+      const [group] = await Promise.all([get(path`groups/${id}?for=page`), diagnoses.update(cluster)]);
       render(title, el("h1", {}, id), ...groupBadges(group));
       render(summary, stats({ Lag: number(group.lag), Members: number(group.member_count), Partitions: number(group.offsets.length), Epoch: String(group.epoch) }));
       members.update(group, cluster);

@@ -44,7 +44,7 @@ export function rebalancesView(id, signal) {
         ...waitingRows(cluster, id)));
       }
       /** @type {[Promise<Group>, Promise<Chart>]} */
-      const requests = [get(path`groups/${id}`), get(path`groups/${id}/chart?for=page`)];
+      const requests = [get(path`groups/${id}?for=page`), get(path`groups/${id}/chart?for=page`)];
       const [group, data] = await Promise.all(requests);
       content.hidden = false;
       render(picker, ...groups.map((g) => el("option", { value: g.id }, g.id.slice(0, 60))));

@@ -1,0 +1,29 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/fakekafka/fakekafka/internal/core"
+)
+
+// pageGroup is a group as the page requests it, with for=page. Neither that parameter nor the added
+// field is public API.
+type pageGroup struct {
+	group
+	// Disconnected has the member IDs of the open absences, which the chart draws as unread. The
+	// chart's response cannot identify them, because it has only names.
+	Disconnected []string `json:"disconnected"`
+}
+
+// getGroupOrPageGroup is getGroup, unless the page sent the request.
+func (s *server) getGroupOrPageGroup(r *http.Request) (any, error) {
+	if r.URL.Query().Get("for") != "page" {
+		return s.getGroup(r)
+	}
+	g, err := s.group(r)
+	if err != nil {
+		return nil, err
+	}
+	absences := s.core.Embedded().Groups.Absences(g.ID()).Open
+	return pageGroup{s.describeGroup(g), convert(absences, func(a core.Absence) string { return a.Member })}, nil
+}
