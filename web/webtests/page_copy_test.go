@@ -27,7 +27,7 @@ func TestPageCopiesRecordsThatLoadAgain(t *testing.T) {
 	b := start(t, "-topic", "orders:2")
 	records := []*kgo.Record{
 		{Key: []byte(markup), Value: []byte("{ \"id\": 9007199254740993 }\r\n\u2028😀" + strings.Repeat("long ", 100))},
-		{Key: []byte{0xff, 0}, Value: []byte{1, 2}, Headers: []kgo.RecordHeader{{Key: "h", Value: []byte{0xfe}}, {Key: "h"}, {Key: "", Value: []byte{}}}},
+		{Key: []byte{0xff, 0}, Value: []byte{1, 2}, Headers: []kgo.RecordHeader{{Key: "h", Value: []byte{0xfe}}, {Key: "h"}, {Key: "", Value: []byte{}}, {Key: "\xff"}}},
 		{Key: []byte{}},
 		{Value: []byte("\ufffd")},
 	}

@@ -4,8 +4,10 @@ import { button, dialog } from "./actions.js";
 import { get, path } from "./api.js";
 import { copy } from "./clipboard.js";
 import { badge, el } from "./dom.js";
+import { envelope } from "./envelope.js";
 import { dateTime } from "./format.js";
 import { payloadBlock, payloadLine } from "./payload.js";
+import { resendDialog } from "./resend.js";
 
 const year10000 = Date.UTC(10000, 0);
 
@@ -14,22 +16,11 @@ const year10000 = Date.UTC(10000, 0);
  * @param {KafkaRecord} r @param {Topic} topic
  */
 function seedLine(r, { subjects }) {
-  /** @param {string} name @param {string | null | undefined} text @param {string | undefined} base64 @param {boolean} [hasSubject] */
-  const part = (name, text, base64, hasSubject) => {
-    // A load would encode text under the topic's subject, and takes U+FFFD for a sign of damage.
-    if (!base64 && typeof text === "string" && (hasSubject || text.includes("\ufffd"))) {
-      base64 = btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
-    }
-    return base64 === undefined ? { [name]: text } : { [`${name}_base64`]: base64 };
-  };
-  const headers = r.headers.map((h) => ({ key: h.key, ...part("value", h.value, h.value_base64) }));
   return JSON.stringify({
     partition: r.partition,
     offset: r.offset,
     timestamp: r.timestamp <= 0 ? undefined : r.timestamp < year10000 ? new Date(r.timestamp) : r.timestamp,
-    ...part("key", r.key, r.key_base64, !!subjects?.key),
-    ...part("value", r.value, r.value_base64, !!subjects?.value),
-    headers: headers.length ? headers : undefined,
+    ...envelope(r, { key: !!subjects?.key, value: !!subjects?.value }),
   }) + "\n";
 }
 
@@ -69,9 +60,11 @@ function partBlock(r, part, title) {
 /** @param {string} topic @param {KafkaRecord} preview */
 async function recordDialog(topic, preview) {
   const { record: r, copyLine } = await readWhole(topic, preview);
+  const resend = button("Resend", "this record…", () => resendDialog(topic, r));
+  resend.className = "small";
   dialog(`${topic}-${r.partition}, offset ${r.offset}`, el("div", "stack",
     el("div", "row", el("span", "muted", dateTime(r.timestamp)),
-      el("button", { className: "small push", title: "Copy record as a JSON line", onclick: copyLine }, "Copy record")),
+      el("button", { className: "small push", title: "Copy record as a JSON line", onclick: copyLine }, "Copy record"), resend),
     ...partBlock(r, "key", "Key"), ...partBlock(r, "value", "Value"),
     ...r.headers.flatMap((h) => [el("h2", {}, "Header ", el("code", {}, h.key)), payloadBlock(h.value, h.value_base64)])));
 }
@@ -86,6 +79,7 @@ export function recordCells(topic, r) {
     partLine(r, "key", "clip short"), partLine(r, "value", "clip"),
     el("div", "row", !!r.uncommitted && badge(r.uncommitted, "warn"),
       !!(r.key_decode_warning ?? r.value_decode_warning) && badge("length prefix?", "warn"),
+      button("Resend", `${target}…`, async () => resendDialog(topic, (await readWhole(topic, r)).record)),
       button("Copy", target, async () => (await readWhole(topic, r)).copyLine()), button("View", target, () => recordDialog(topic, r))),
   ];
 }

@@ -3,8 +3,10 @@
 import { confirmButton, dialog, toast } from "./actions.js";
 import { get, path, post, request } from "./api.js";
 import { Browser } from "./browser.js";
+import { configsCard } from "./configs.js";
 import { badge, card, el, empty, render, stateBadge, table } from "./dom.js";
 import { bytes, count, number } from "./format.js";
+import { partitionsCard } from "./partitions.js";
 import { produceForm } from "./produce.js";
 import { diagnosesBanner } from "./view-diagnoses.js";
 import { lagCell } from "./view-groups.js";
@@ -16,40 +18,13 @@ function consumersTable() {
   ], empty("No consumer groups", "A group appears when it subscribes to this topic or commits an offset in it."), 12);
 }
 
-function partitionsTable() {
-  return table(["Partition", ">Leader", ">Start offset", ">End offset", ">Records", ">Size"], (/** @type {Partition} */ p) => [
-    el("span", {}, `${p.partition} `, p.stable_offset < p.end_offset && badge(`open transaction at offset ${number(p.stable_offset)}`, "warn")),
-    p.leader < 0 ? badge("none", "bad") : String(p.leader), number(p.start_offset), number(p.end_offset), number(p.records), bytes(p.bytes),
-  ], el("div"), 12);
-}
-
-function configsCard() {
-  /** @type {TopicConfig[]} */
-  let configs = [];
-  /** @param {string} text */
-  const value = (text) => (text ? el("code", {}, text) : el("em", "muted", "empty"));
-  const list = table(["Name", "Value", "Source", "Overrides"], (/** @type {TopicConfig} */ c) => [
-    el("code", {}, c.name), value(c.value), badge(c.source, c.source === "default" ? "muted" : "good"), c.source === "topic" && value(c.default),
-  ], empty("Only defaults", "Neither the topic nor the broker sets a config."), 100);
-  const show = () => list.update(configs.filter((c) => all.checked || c.source !== "default"));
-  const all = el("input", { type: "checkbox", name: "defaults", onchange: show });
-  return {
-    node: card("Configs", [el("label", "inline", all, "Show defaults")], list.node),
-    /** @param {TopicConfig[]} latest */
-    update(latest) {
-      configs = latest;
-      show();
-    },
-  };
-}
-
 /** @param {string} name @param {AbortSignal} signal @returns {View} */
 export function topicView(name, signal) {
   const browser = new Browser(name, signal);
   const note = el("div", "muted");
   const produce = produceForm(name, note); // kept between uses, so that the next record can be an edit of the last
   const summary = el("div", "row");
-  const [diagnoses, consumers, partitions, configs] = [diagnosesBanner((d) => d.topic === name), consumersTable(), partitionsTable(), configsCard()];
+  const [diagnoses, consumers, partitions, configs] = [diagnosesBanner((d) => d.topic === name), consumersTable(), partitionsCard(), configsCard(name)];
   const compact = confirmButton("Compact topic", name, "This runs the log cleaner, which deletes records whose key has a later record. Offsets do not change.", async () => {
     await post(path`topics/${name}/compact`);
     await browser.load([""]);
@@ -69,7 +44,7 @@ export function topicView(name, signal) {
     el("button", { className: "primary", title: "Produce", onclick: () => dialog(`Produce to ${name}`, produce) }, "Produce"));
   return {
     node: el("div", "stack", el("div", "row", el("h1", {}, name), summary, actions), diagnoses.node, browser.node,
-      card("Consumers", [], consumers.node), card("Partitions", [], partitions.node), configs.node),
+      card("Consumers", [], consumers.node), partitions.node, configs.node),
     async update(cluster) {
       /** @type {[Topic, {groups: GroupSummary[]}, {configs: TopicConfig[]}, void]} */
       const [topic, { groups }, settings] = await Promise.all([
@@ -83,8 +58,8 @@ export function topicView(name, signal) {
       note.hidden = !subjects.length;
       render(note, `JSON is encoded under ${subjects.join(" and ")}. Base64 is stored as it is.`);
       consumers.update(groups);
-      partitions.update(topic.partitions);
-      configs.update(settings.configs);
+      partitions.update(topic);
+      configs.update(topic, settings.configs);
       await browser.update(topic);
     },
   };
