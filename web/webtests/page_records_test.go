@@ -97,3 +97,24 @@ func TestPageSearchWaitsForRecords(t *testing.T) {
 	b.send(204, "DELETE", "topics/orders/records", "")
 	p.awaitText("No records")
 }
+
+func TestPageSearchesEscapedJSON(t *testing.T) {
+	b := start(t, "-topic", "orders:1")
+	produce := func(key, value string) {
+		b.post("topics/orders/records", `{"records":[{"key":`+quote(key)+`,"value":`+quote(value)+`}]}`)
+	}
+	const fromGo, fromPython = `{"team":"R\u0026D"}`, `{"name": "Zo\u00eb"}`
+	produce("go", fromGo)
+	produce("python", fromPython)
+	produce("plain", "Zoë of R&D")
+	p := open(t, b.pageURL+"/#/topics?name=orders")
+	p.fill("search", "R&D")
+	p.awaitKeys("plain", "go")
+	produce("live-go", fromGo)
+	p.awaitKeys("live-go", "plain", "go")
+
+	p.visit("topics?name=orders&search=Zo%C3%AB")
+	p.awaitKeys("plain", "python")
+	produce("live-python", fromPython)
+	p.awaitKeys("live-python", "plain", "python")
+}
