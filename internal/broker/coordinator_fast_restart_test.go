@@ -248,6 +248,30 @@ func TestFastRestartIgnoresOtherConsumersWithTheSameClientID(t *testing.T) {
 	}
 }
 
+// The other groups fetch first. Their connections could be the member's, but each group needs one.
+func TestFastRestartCountsTheConnectionsOfGroupsWithOneClientID(t *testing.T) {
+	for name, stillFetches := range map[string]bool{"killed": false, "still fetches": true} {
+		t.Run(name, func(t *testing.T) {
+			forBothProtocols(t, true, func(b *restartBed) {
+				old := b.join("old")
+				for _, group := range []string{"second", "third"} {
+					other := *b
+					other.group = group
+					other.join(group)
+					b.fetch(b.dial())
+				}
+				if fetcher := b.fetch(b.dial()); !stillFetches {
+					fetcher.Close()
+				}
+				old.Close()
+				b.askToJoin()
+				time.Sleep(2 * time.Second)
+				require.Equal(b, stillFetches, len(b.evictions()) == 0)
+			})
+		})
+	}
+}
+
 func TestFastRestartKeepsTheSessionOfARunningClient(t *testing.T) {
 	heartbeats := func(m restartedMember) fakekafka.API { return fakekafka.API(m.heartbeat.Key()) }
 	giveUp := func(m restartedMember, req kmsg.Request) {

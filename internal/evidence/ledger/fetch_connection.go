@@ -11,7 +11,8 @@ func (g *Group) HasFetchConnection(memberID string) bool {
 		if !r.current() || isOtherMembers || r.overlap.holds() {
 			return false
 		}
-		return r.provesFetching(Stamp{}) && r.src.conn.inUse()
+		hasOneGroup := len(r.src.readers) == 1
+		return (hasOneGroup || r.a.p.hasConnectionPerOwner(r.src.sourceKey)) && r.src.conn.inUse()
 	}
 	for _, a := range g.accounts {
 		if a.ownerHasReader(memberID, isMembers) {
@@ -25,4 +26,17 @@ func (a *account) ownerHasReader(memberID string, matches func(*reader) bool) bo
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
 	return a.owner != nil && a.owner.member == memberID && slices.ContainsFunc(a.readers, matches)
+}
+
+// hasConnectionPerOwner reports whether as many connections with a client ID fetch the partition from
+// a broker as there are groups in which that ID owns it. It requires p.mu.
+func (p *Partition) hasConnectionPerOwner(like sourceKey) bool {
+	missing := len(p.owned[like.client])
+	for key, src := range p.sources {
+		isAlike := key.client == like.client && key.conn.Broker == like.conn.Broker
+		if isAlike && key.conn.open() && !src.isDropped() {
+			missing--
+		}
+	}
+	return missing <= 0
 }
