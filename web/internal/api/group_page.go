@@ -6,8 +6,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// pageGroup is a group as the page requests it, with for=page. Neither that parameter nor the added
-// field is public API.
+// pageGroup is a group as the page and the command request it, with for=page. Neither that
+// parameter nor the added field is public API.
 type pageGroup struct {
 	group
 	// Disconnected has the member IDs of the open absences, which the chart draws as unread. The
@@ -15,7 +15,7 @@ type pageGroup struct {
 	Disconnected []string `json:"disconnected"`
 }
 
-// getGroupOrPageGroup is getGroup, unless the page sent the request.
+// getGroupOrPageGroup is getGroup, unless the request has for=page.
 func (s *server) getGroupOrPageGroup(r *http.Request) (any, error) {
 	if r.URL.Query().Get("for") != "page" {
 		return s.getGroup(r)
