@@ -67,7 +67,7 @@ func ParseACL(text string) (ACLList, error) {
 // ACL allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option
 // may be repeated.
 func ACLs(acls ...ACL) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("ACLs", core.Option(func(o *core.Options) error {
 		normalized, err := normalizeACLs(acls)
 		if err != nil {
 			return fmt.Errorf("ACLs: %w", err)
@@ -75,13 +75,13 @@ func ACLs(acls ...ACL) Option {
 		a := o.Authorizer()
 		a.ACLs = append(a.ACLs, normalized...)
 		return nil
-	})
+	}))
 }
 
 // SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The
 // option may be repeated, and adds to the config super.users.
 func SuperUsers(principals ...string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("SuperUsers", core.Option(func(o *core.Options) error {
 		a := o.Authorizer()
 		for _, p := range principals {
 			if p == "" || acl.Principal(p) == acl.Principal(acl.Wildcard) {
@@ -90,7 +90,7 @@ func SuperUsers(principals ...string) Option {
 			a.SuperUsers = append(a.SuperUsers, acl.Principal(p))
 		}
 		return nil
-	})
+	}))
 }
 
 func normalizeACLs(acls []ACL) (_ acl.List, err error) {

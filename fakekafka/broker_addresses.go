@@ -15,7 +15,7 @@ import (
 // the HOST:PORT of the broker's first listener. If it is empty, the broker takes the address that
 // [Listen] or the default gives to its position in the order of node IDs.
 func Broker(id int, listen string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("Broker", core.Option(func(o *core.Options) error {
 		bind, err := parseBroker(id, listen)
 		if _, twice := o.Broker.Nodes[int32(id)]; err == nil && twice {
 			err = errors.New("the node ID is given twice")
@@ -28,7 +28,7 @@ func Broker(id int, listen string) Option {
 		}
 		o.Broker.Nodes[int32(id)] = bind
 		return nil
-	})
+	}))
 }
 
 // parseBroker validates a node ID and its address. It returns nil for an empty address.
@@ -49,11 +49,11 @@ func parseBroker(id int, listen string) (*listener.Addr, error) {
 //
 // [Cluster.DialContext] still dials TCP, so give clients the dialer of your own network.
 func ListenFunc(listen func(network, address string) (net.Listener, error)) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("ListenFunc", core.Option(func(o *core.Options) error {
 		if listen == nil {
 			return errors.New("ListenFunc(nil): pass a function or omit the option")
 		}
 		o.Broker.Network, o.OwnListeners = transport.NetworkFunc(listen), true
 		return nil
-	})
+	}))
 }

@@ -22,7 +22,7 @@ import (
 // admitted members also wait 2 s of real time for one whose second JoinGroup a fault or a pause
 // delays.
 func ManualClock(start time.Time) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("ManualClock", core.Option(func(o *core.Options) error {
 		if start.IsZero() {
 			return errors.New("ManualClock: pass the start time, such as time.Now()")
 		}
@@ -32,7 +32,7 @@ func ManualClock(start time.Time) Option {
 		}
 		o.Broker.ManualClock = start
 		return nil
-	})
+	}))
 }
 
 // Now returns the brokers' time.

@@ -20,11 +20,11 @@ import (
 // kafka-go's Conn.ReadMessage, times out early. A fetch that asks for more than one byte
 // (fetch.min.bytes) is never capped.
 func MaxFetchWait(d time.Duration) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("MaxFetchWait", core.Option(func(o *core.Options) error {
 		if d != 0 && d < time.Millisecond {
 			return fmt.Errorf("MaxFetchWait(%s): must be at least 1ms, or 0 for no cap", d)
 		}
 		o.Broker.MaxFetchWait, o.FetchWaitSet = d, true
 		return nil
-	})
+	}))
 }

@@ -39,14 +39,14 @@ type ListenerConfig struct {
 // Named listeners replace the default one. [Cluster.Bootstrap], [Cluster.Addrs], [Listen] and
 // [Advertise] refer to the first; [Cluster.Listener] returns the addresses of any.
 func Listener(name string, c ListenerConfig) Option {
-	return core.Set(func(o *core.Options) {
+	return embeddedOnly("Listener", core.Set(func(o *core.Options) {
 		o.Broker.Listeners = append(o.Broker.Listeners, listener.Spec{
 			Name:      name,
 			Protocol:  string(c.Protocol),
 			Listen:    c.Listen,
 			Advertise: c.Advertise,
 		})
-	})
+	}))
 }
 
 // ListenerInfo describes a listener of a running cluster.
@@ -94,14 +94,14 @@ func (k *Cluster) Listener(name string) ListenerInfo {
 
 // ClusterID sets the cluster ID that clients see. Default: a UUID drawn from the [Seed].
 func ClusterID(id string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("ClusterID", core.Option(func(o *core.Options) error {
 		isText := utf8.ValidString(id) && !strings.ContainsFunc(id, unicode.IsControl)
 		if id == "" || len(id) > 255 || !isText {
 			return fmt.Errorf("ClusterID(%q): give 1 to 255 bytes of text, such as MkU3OEVBNTcwNTJENDM2Qk", id)
 		}
 		o.Broker.ClusterID = id
 		return nil
-	})
+	}))
 }
 
 // ClusterID returns the cluster ID that clients see.

@@ -16,11 +16,11 @@ import (
 // [Cluster.DialContext]. [Bubble] implies it; pass it yourself to start a cluster in a
 // testing/synctest bubble of your own.
 func InMemoryNetwork() Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("InMemoryNetwork", core.Option(func(o *core.Options) error {
 		o.Memory = memnet.New()
 		o.Broker.Network = o.Memory
 		return nil
-	})
+	}))
 }
 
 // DialContext connects to a broker over the cluster's network. Pass it to a client's dialer

@@ -80,7 +80,7 @@ func Brokers(n int) Option {
 // Racks sets the rack of each broker, in order. It needs exactly one per broker. By default
 // brokers have the rack of the config broker.rack, or none.
 func Racks(racks ...string) Option {
-	return core.Set(func(o *core.Options) { o.Broker.Racks = racks })
+	return embeddedOnly("Racks", core.Set(func(o *core.Options) { o.Broker.Racks = racks }))
 }
 
 // Config sets a broker config by its Kafka name, such as
@@ -91,9 +91,9 @@ func Racks(racks ...string) Option {
 // that start with "confluent.", "rest." or "schema.registry." are ignored.
 func Config(name, value string) Option {
 	if name == "cluster.id" {
-		return ClusterID(value)
+		return embeddedOnly("Config", ClusterID(value))
 	}
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("Config", core.Option(func(o *core.Options) error {
 		if config.IsVendorSetting(name) {
 			return nil
 		}
@@ -102,43 +102,44 @@ func Config(name, value string) Option {
 		}
 		o.Broker.Config[name] = value
 		return nil
-	})
+	}))
 }
 
 // AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
 func AutoCreateTopics(on bool) Option {
-	return Config("auto.create.topics.enable", fmt.Sprint(on))
+	// Released tests look for "the option Config" in the reason of the skip.
+	return embeddedOnly("Config that AutoCreateTopics sets", Config("auto.create.topics.enable", fmt.Sprint(on)))
 }
 
 // ImmediateAutoCreate makes an auto-created topic exist in the Metadata response that creates it.
 // By default that response reports the topic as unknown, as Kafka's does, and the client asks again.
 func ImmediateAutoCreate() Option {
-	return core.Set(func(o *core.Options) { o.Broker.ImmediateAutoCreate = true })
+	return embeddedOnly("ImmediateAutoCreate", core.Set(func(o *core.Options) { o.Broker.ImmediateAutoCreate = true }))
 }
 
 // Listen sets the first broker's address. Further brokers use the following ports. The default,
 // "127.0.0.1:0", selects free ports. It cannot be combined with [InMemoryNetwork].
 func Listen(addr string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("Listen", core.Option(func(o *core.Options) error {
 		if addr == "" {
 			return errors.New(`Listen(""): use HOST:PORT, such as 127.0.0.1:9092; port 0 takes a free one`)
 		}
 		o.Broker.Listen = addr
 		return nil
-	})
+	}))
 }
 
 // Advertise sets the HOST or HOST:PORT that clients of the first listener are told to connect to.
 // Further brokers advertise the following ports. Default: the bound address. If that is every
 // address, as with Listen("0.0.0.0:9092"), each client is told the one by which it connected.
 func Advertise(addr string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("Advertise", core.Option(func(o *core.Options) error {
 		if _, err := listener.ParseAdvertised(addr); err != nil {
 			return fmt.Errorf("Advertise(%q): %w", addr, err)
 		}
 		o.Broker.Advertise = addr
 		return nil
-	})
+	}))
 }
 
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, KIP-848 members
@@ -195,7 +196,7 @@ func MaxMemory(bytes int64) Option {
 // NoLeaks fails the test if a client is still connected when it ends. A client that a process
 // of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it.
 func NoLeaks() Option {
-	return core.Set(func(o *core.Options) { o.NoLeaks = true })
+	return embeddedOnly("NoLeaks", core.Set(func(o *core.Options) { o.NoLeaks = true }))
 }
 
 // WaitLimit sets the timeout of every Await call. The test's deadline applies if it is earlier.
@@ -238,7 +239,7 @@ func Partitioner(name string) Option {
 // UNKNOWN_SERVER_ERROR and has no effect. The assignor may inspect the cluster, but must not
 // change it or wait for it.
 func Assignor(name string, a assignors.ServerAssignor) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("Assignor", core.Option(func(o *core.Options) error {
 		if a == nil || name == "" {
 			return fmt.Errorf("Assignor(%q): pass a name and an assignor", name)
 		}
@@ -247,7 +248,7 @@ func Assignor(name string, a assignors.ServerAssignor) Option {
 		}
 		o.Broker.Assignors = append(o.Broker.Assignors, a)
 		return nil
-	})
+	}))
 }
 
 // StableIDs lets running clients continue when a cluster without a [DataDir] is replaced by a new
@@ -256,11 +257,11 @@ func Assignor(name string, a assignors.ServerAssignor) Option {
 // again still gets a new ID, and producer IDs are not reused. With a DataDir the option
 // has no effect, because IDs are stored.
 func StableIDs() Option {
-	return core.Set(func(o *core.Options) { o.Broker.StableIDs = true })
+	return embeddedOnly("StableIDs", core.Set(func(o *core.Options) { o.Broker.StableIDs = true }))
 }
 
 // DualStack makes each listener on 127.0.0.1 also accept connections on ::1, if the machine has
 // IPv6. Some clients try only one of the addresses of "localhost".
 func DualStack() Option {
-	return core.Set(func(o *core.Options) { o.Broker.DualStack = true })
+	return embeddedOnly("DualStack", core.Set(func(o *core.Options) { o.Broker.DualStack = true }))
 }

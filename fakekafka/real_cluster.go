@@ -22,6 +22,16 @@ func init() {
 	}
 }
 
+// embeddedOnly marks an option that a real cluster does not support, so that the skip can name it.
+func embeddedOnly(name string, option Option) Option {
+	return core.Option(func(o *core.Options) error {
+		first := cmp.Or(o.EmbeddedOnly, name)
+		err := core.Apply(option, o)
+		o.EmbeddedOnly = first // an option that is built on another keeps its own name
+		return err
+	})
+}
+
 // IsReal reports whether the test runs against a real Kafka cluster, which the realkafka module
 // selects. There, calls that need the embedded broker skip the test. See docs/real-cluster.md.
 func (k *Cluster) IsReal() bool { return k.core.IsReal() }
@@ -76,8 +86,8 @@ func (k *Cluster) connect() (_ *Cluster, err error) {
 		}
 		return nil, err
 	}
-	if name := k.core.Options.OtherThan("Topics", "Brokers", "KafkaTimings", "Logger", "Seed", "MaxMemory"); name != "" {
-		return skip(unsupported("the option " + name))
+	if setting := k.core.Options.OtherThan("Topics", "Brokers", "KafkaTimings", "Logger", "Seed", "MaxMemory"); setting != "" {
+		return skip(unsupported("the option " + cmp.Or(k.core.Options.EmbeddedOnly, setting)))
 	}
 	if k.core.Backend, err = k.core.Options.Connect(); err != nil {
 		return nil, fmt.Errorf("fakekafka: %w", err)

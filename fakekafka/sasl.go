@@ -13,13 +13,13 @@ import (
 // Give the option once per user; a later password replaces an earlier one, with a warning. The
 // test's own calls, and scripted members, need no credentials.
 func User(name, password string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("User", core.Option(func(o *core.Options) error {
 		if err := authn.CheckUser(name, password); err != nil {
 			return fmt.Errorf("User(%q): %w", name, err)
 		}
 		o.Broker.Security.AddUser(name, password)
 		return nil
-	})
+	}))
 }
 
 // OAuthValidator checks a client's bearer token and SASL extensions. It returns the user name and
@@ -30,11 +30,11 @@ type OAuthValidator func(token string, extensions map[string]string) (user strin
 // OAuthBearer requires clients to authenticate with SASL, and enables the mechanism OAUTHBEARER.
 // A nil validator accepts any unsigned JWT with the claims sub and exp, as Kafka does by default.
 func OAuthBearer(validate OAuthValidator) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("OAuthBearer", core.Option(func(o *core.Options) error {
 		o.Broker.Security.OAuth = true
 		o.Broker.Security.Validator = (func(string, map[string]string) (string, time.Time, error))(validate)
 		return nil
-	})
+	}))
 }
 
 // RequiresAuthentication reports whether any listener requires SASL or a client certificate, or

@@ -14,17 +14,17 @@ import (
 // A [Topic] that the directory already has keeps its stored partitions and configs. The start fails
 // if the directory is in use, damaged, or written in a newer format.
 func DataDir(path string) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("DataDir", core.Option(func(o *core.Options) error {
 		if path == "" {
 			return errors.New(`DataDir(""): the path is empty`)
 		}
 		o.Broker.Storage.Path = path
 		return nil
-	})
+	}))
 }
 
 // Fsync flushes every write to the [DataDir] to the device before it is acknowledged. The data then
 // also survives a power failure, but writes are much slower.
 func Fsync() Option {
-	return core.Set(func(o *core.Options) { o.Broker.Storage.Fsync = true })
+	return embeddedOnly("Fsync", core.Set(func(o *core.Options) { o.Broker.Storage.Fsync = true }))
 }

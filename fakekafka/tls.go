@@ -16,14 +16,14 @@ import (
 // generated CA, valid for loopback and the listeners' hosts. Clients connect with
 // [Cluster.ClientTLS] or the files of [Cluster.WriteTLSFiles]. A [DataDir] keeps the CA.
 func TLS(config *tls.Config) Option {
-	return core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config })
+	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }
 
 // MutualTLS makes the brokers serve TLS and require a client certificate, from the generated CA or
 // from the ClientCAs given to [TLS]. Without SASL, the certificate's subject is the client's
 // principal, such as "User:CN=alice".
 func MutualTLS() Option {
-	return core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true })
+	return embeddedOnly("MutualTLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true }))
 }
 
 // withCerts runs fn on the cluster's certificates and reports its error.

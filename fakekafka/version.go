@@ -27,13 +27,13 @@ import (
 // replicas. They reject transactions if you set transaction.state.log.min.isr in that way.
 func Version(version string) Option {
 	forContainer := calledByContainerModule()
-	return core.Option(func(o *core.Options) (err error) {
+	return embeddedOnly("Version", core.Option(func(o *core.Options) (err error) {
 		if o.Broker.Release, err = release.Find(version); err != nil {
 			return fmt.Errorf("Version(%q): %w", version, err)
 		}
 		o.Broker.Container = o.Broker.Container || forContainer
 		return nil
-	})
+	}))
 }
 
 // calledByContainerModule reports whether the first release of clients/testcontainers has called
@@ -49,7 +49,7 @@ func calledByContainerModule() bool {
 // MaxVersion limits one API to this version and older ones, in addition to [Version]. With -1 the
 // API is not served at all. It is an error if the version is older than all that are served.
 func MaxVersion(api API, version int16) Option {
-	return core.Option(func(o *core.Options) error {
+	return embeddedOnly("MaxVersion", core.Option(func(o *core.Options) error {
 		if err := checkMaxVersion(api, version); err != nil {
 			return fmt.Errorf("MaxVersion(%s, %d): %w", api, version, err)
 		}
@@ -58,7 +58,7 @@ func MaxVersion(api API, version int16) Option {
 		}
 		o.Broker.MaxVersions[wire.Key(api)] = version
 		return nil
-	})
+	}))
 }
 
 func checkMaxVersion(api API, version int16) error {

@@ -25,6 +25,7 @@ type Options struct {
 	WaitLimit time.Duration
 
 	NoProcessErrors bool
+	EmbeddedOnly    string // the name of the first option that a real cluster does not support
 
 	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given

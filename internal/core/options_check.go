@@ -78,7 +78,10 @@ func (o *Options) OtherThan(allowed ...string) string {
 	case o.Memory != nil:
 		return "InMemoryNetwork"
 	}
-	defaults, _ := Collect[func(*Target) error](nil)
+	// KafkaTimings changes the defaults of other fields.
+	timings := Set(func(d *Options) { d.Broker.KafkaTimings = o.Broker.KafkaTimings })
+	defaults, _ := Collect([]func(*Target) error{timings})
+	defaults.Broker.KafkaTimings = false
 	given, unset := reflect.ValueOf(o.Broker), reflect.ValueOf(defaults.Broker)
 	for i := range given.NumField() {
 		f := given.Type().Field(i)
