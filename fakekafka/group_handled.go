@@ -72,5 +72,8 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 	}
 	all := readLedger(g, read)
 	repeated := slices.ContainsFunc(all, func(f ledger.Finding) bool { return f.Repeat })
+	if repeated && g.k.core.Options.Search == nil { // a search explains a failure itself
+		all = append(all, readLedger(g, (*ledger.Group).Resent)...)
+	}
 	fatalIfError(tb, symptom.Attach(g.findingsError(wanted, "found", all), symptom.Symptom{Missing: !repeated, Repeated: repeated}))
 }

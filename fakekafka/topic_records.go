@@ -120,7 +120,11 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
 		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search.Diff()))
-		tb.Fatal(t.mismatchError(want, t.explain(err, !search.Final())))
+		w := diagnose.Wait{For: diagnose.Records}
+		if search.Final() {
+			w = diagnose.Wait{For: diagnose.Nothing, Mismatch: search.Valid()}
+		}
+		tb.Fatal(t.mismatchError(want, t.explain(err, w)))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
@@ -160,21 +164,24 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 		Wanted: t.wanted(e), Check: check, Changed: search.Changed,
 		Drain: e.Kind == match.AtMostOnce, // a duplicate may still be in a socket
 	})
+	w := diagnose.Wait{For: diagnose.Records}
 	switch {
 	case err == nil:
 		return records, nil
-	case differs:
-		return nil, t.mismatchError(e, t.explain(err, search.Valid()))
+	case !differs:
+		return nil, t.explain(err, w)
+	case !search.Valid():
+		w.For = diagnose.Nothing
+	default:
+		w.Mismatch = search.Final()
 	}
-	return nil, t.explain(err, true)
+	return nil, t.mismatchError(e, t.explain(err, w))
 }
 
-// explain completes an error, if necessary with the reasons why records may be missing.
-func (t *TopicHandle) explain(err error, withReasons bool) error {
-	if !withReasons {
-		return t.k.explain(err)
-	}
-	return t.k.explainWait(err, diagnose.Wait{For: diagnose.Records, Topic: t.name})
+// explain completes the error of a call about the topic's records with its causes.
+func (t *TopicHandle) explain(err error, w diagnose.Wait) error {
+	w.Topic = t.name
+	return t.k.explainWait(err, w)
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.
@@ -203,7 +210,8 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	case err != nil:
 		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
 	case unmatched != "":
-		err := t.k.explain(fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords))))
+		err := fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
+		err = t.explain(err, diagnose.Wait{For: diagnose.Nothing, Mismatch: true})
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }

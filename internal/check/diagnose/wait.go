@@ -34,6 +34,7 @@ type Wait struct {
 	Named   []string // the members that it needs
 	Hints   []string // the reasons that the call has found itself
 
+	Mismatch       bool // Topic has records that the call does not expect
 	Unfinished     bool // it is a wait whose context has ended
 	VirtualTimeout bool // it has expired in a synctest bubble
 	ExactSize      bool // it needs exactly Size members, and admits them in lockstep
@@ -60,6 +61,10 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 		all = slices.Concat(all, []Cause{registry}, c.Lag(w.Group).Causes())
 	default:
 		all = append(all, registry)
+	}
+	// A search causes such events itself, and has its own rules to explain a failure.
+	if (w.Mismatch || w.For == Records) && !c.Closed && !c.Real && !c.Searching {
+		all = append(all, c.earlierEvents(w)...)
 	}
 	ends := Ends(c.Processes)
 	if w.VirtualTimeout {

@@ -45,6 +45,7 @@ type account struct {
 	// endAtCommit is the log end offset when a consumer last changed the committed offset, or 0.
 	endAtCommit int64
 	reset       reset
+	causes      causes
 
 	passed  int64           // where the next commit starts to pass over records; -1 for the start position
 	starts  starts          // of retired readers
@@ -202,7 +203,7 @@ func (a *account) endPeriod(cause model.EventKind) {
 	if o == nil {
 		return
 	}
-	a.owner = nil
+	a.owner, a.causes.lastEnd = nil, periodEnd{cause, o.client.Name}
 	p.owned[o.client] = slices.DeleteFunc(p.owned[o.client], func(b *account) bool { return b == a })
 	if len(p.owned[o.client]) == 0 {
 		delete(p.owned, o.client)

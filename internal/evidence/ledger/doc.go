@@ -49,4 +49,7 @@
 //   - A zombie is a former owner that commits in a transaction without a member ID. See zombies.go.
 //   - A lapse is a commit that passes over records that no handler has reported.
 //   - A repeat is a record that handlers have reported more than once.
+//
+// causes.go explains why a group was sent records again, or could not get them. That fails no
+// assertion, but the failures of other assertions show it.
 package ledger

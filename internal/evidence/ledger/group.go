@@ -41,8 +41,8 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 		model.EventOffsetsDeleted, model.EventOffsetsExpired:
 		g.applyOffsets(e)
 	case model.EventGroupDeleted:
-		g.closeAccounts()
 		g.restored = false
+		g.reopenAccounts(e)
 	}
 }
 

@@ -14,8 +14,9 @@ type skip struct {
 	offset    int64
 	committed int64
 	stale     int64 // the account's staleCommit
-	beyondEnd bool  // the committed offset was beyond the log end
-	toEnd     bool  // offset was the log end
+	change    offsetChange
+	beyondEnd bool // the committed offset was beyond the log end
+	toEnd     bool // offset was the log end
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
 }
@@ -34,6 +35,7 @@ func (a *account) firstUncovered(log Log) int64 {
 func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) {
 	a.resume(r.period.member, offset)
 	a.resuming = ""
+	a.explainPosition(r, offset, log)
 	// The deliveries to open readers are not subtracted here: their attribution may still change.
 	gaps := spans{{a.firstUncovered(log), offset}}.minus(a.received).minus(r.received)
 	for _, old := range a.skips {
@@ -41,7 +43,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 			gaps = gaps.minus(old.records)
 		}
 	}
-	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit}
+	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit, change: a.causes.change}
 	s.beyondEnd, s.toEnd = a.committed > log.Bounds().To, offset == log.Bounds().To
 	for _, gap := range gaps {
 		found := false
@@ -120,6 +122,8 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 			committed = fmt.Sprintf("the committed offset %d was beyond the log end", s.committed)
 		} else if s.committed >= 0 {
 			committed = fmt.Sprintf("the committed offset was %d", s.committed)
+		} else if s.change.kind != "" {
+			committed = s.change.String()
 		}
 		f.Uncertain, f.AtLatest = false, s.toEnd && s.stale <= 0 && s.committed < 0
 		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
