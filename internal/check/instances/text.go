@@ -172,6 +172,10 @@ func (r Report) errorLines(errors []journal.ClientError) (lines []string) {
 func placeLines(places []goroutines.Place) (lines []string) {
 	var others []string
 	for _, p := range places {
+		if p.Unread != "" { // these come first, and there are at most maxPlaces
+			lines = append(lines, "its client is blocked until the application reads the channel of "+p.Unread)
+			continue
+		}
 		if len(lines) == maxPlaces {
 			others = append(others, p.Site)
 			continue

@@ -32,6 +32,20 @@ const (
 	ShopifySarama = "github.com/Shopify/sarama."
 )
 
+// resultChannel names the channel to which a function of sarama sends results for the application.
+// It returns "" for other functions.
+func resultChannel(function string) string {
+	switch strings.TrimPrefix(strings.TrimPrefix(function, Sarama), ShopifySarama) {
+	case "(*asyncProducer).returnSuccesses":
+		return "sarama's AsyncProducer.Successes()"
+	case "(*asyncProducer).returnError", "(*asyncProducer).returnErrors":
+		return "sarama's AsyncProducer.Errors()"
+	case "(*partitionConsumer).sendError", "(*partitionConsumer).notifyError":
+		return "sarama's PartitionConsumer.Errors()"
+	}
+	return ""
+}
+
 // StartedBy reports whether the calling goroutine is one of a library's own: its outermost function
 // outside the standard library has the prefix.
 func StartedBy(prefix string) bool {

@@ -12,11 +12,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// Place is the innermost frame of the user's code in one or more goroutines.
+// Place is the innermost frame of the user's code in one or more goroutines, or a channel on which a
+// client library waits for the user's code.
 type Place struct {
 	Site     string // FILE:LINE, without the directory
 	Function string
 	Call     string // what it has called, such as "time.Sleep" or "a channel send"; "" if it is running
+	Unread   string // such a channel; Site, Function and Call are then empty
 	Count    int
 }
 
@@ -31,13 +33,13 @@ func Places() map[Label][]Place {
 	}
 	for _, places := range all {
 		sorted.Func(places, func(a, b Place) int {
-			return cmp.Or(a.rank()-b.rank(), strings.Compare(a.Site, b.Site), strings.Compare(a.Call, b.Call))
+			return cmp.Or(a.rank()-b.rank(), strings.Compare(a.Site, b.Site), strings.Compare(a.Call, b.Call), strings.Compare(a.Unread, b.Unread))
 		})
 	}
 	return all
 }
 
-// addGroup adds goroutines, unless they run none of the user's code.
+// addGroup adds goroutines, unless they have no Place.
 func addGroup(places []Place, g group) []Place {
 	p, ok := placeOf(g.stack)
 	if !ok {
@@ -45,7 +47,7 @@ func addGroup(places []Place, g group) []Place {
 	}
 	p.Count = g.count
 	for i, other := range places {
-		if other.Site == p.Site && other.Function == p.Function && other.Call == p.Call {
+		if other.Site == p.Site && other.Function == p.Function && other.Call == p.Call && other.Unread == p.Unread {
 			places[i].Count += p.Count
 			return places
 		}
@@ -59,6 +61,9 @@ func placeOf(stack []uintptr) (p Place, ok bool) {
 		f, more := frames.Next()
 		if isUsers(f) {
 			return Place{Site: fmt.Sprintf("%s:%d", path.Base(f.File), f.Line), Function: shortName(f.Function), Call: callName(callee)}, true
+		}
+		if channel := resultChannel(f.Function); channel != "" && callName(callee) == send {
+			return Place{Unread: channel}, true
 		}
 		if !more {
 			return p, false
@@ -91,6 +96,8 @@ func callName(function string) string {
 
 func (p Place) rank() int {
 	switch {
+	case p.Unread != "":
+		return -1
 	case p.Call == send || strings.HasSuffix(p.Call, "Lock"):
 		return 0
 	case p.Call == receive || p.Call == selecting:
