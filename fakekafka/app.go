@@ -139,6 +139,9 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 			k.helper.Helper()
 			defer concurrent.Remove(k.core.OnClose, &crash)
 			cleaningUp.Store(true)
+			if p := a.Process(); p != nil {
+				p.link.BeginCleanup()
+			}
 			_ = a.Stop()
 			if bubble.Active() { // a bubble panics if it ends before its goroutines
 				a.s.AwaitCrashed(bubble.DrainTime)

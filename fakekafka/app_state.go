@@ -62,6 +62,9 @@ func (a *App) describe() string {
 // explainStop calls a function that stops the application, and adds what it was doing if it is stuck.
 func (a *App) explainStop(stop func() error) error {
 	paused := slices.Contains(a.k.PausedClients(), a.name) // a restart ends the pause
+	if p := a.Process(); p != nil {
+		p.link.AnnounceStop()
+	}
 	err := stop()
 	if err != nil && paused {
 		err = fmt.Errorf("%w; it was paused, so it could not commit or leave: call Resume first, or use Crash", err)

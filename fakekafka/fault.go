@@ -300,7 +300,8 @@ func (f *FaultRule) FailReply(code ErrorCode) *FaultRule {
 }
 
 // Delay handles the request after d of real time. Later requests on the same connection also
-// wait.
+// wait. When the test's cleanup stops a process, the delay no longer applies to that process. It
+// still applies during [App.Stop].
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 	f.k.helper.Helper()
 	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})

@@ -28,6 +28,8 @@ type Expectation struct {
 	N      int // 0 if there is none
 	Limit  time.Duration
 	Missed string // why the group continued without the members; "" while it waits
+	// Blocked names the stopping process for which the expectation ends before its limit.
+	Blocked string
 }
 
 // Waits reports whether the expectation delays the group's next assignment.

@@ -78,6 +78,10 @@ func (e *Enforcer) EndExpectation(group string) {
 		joined = s.joined
 	}
 	want.Missed = fmt.Sprintf("%d of %d expected members joined within %s", joined, want.N, want.Limit)
+	if want.Blocked != "" {
+		want.Missed = fmt.Sprintf("%d of %d expected members had joined when the wait for more blocked the stop of %q",
+			joined, want.N, want.Blocked)
+	}
 	e.replaceExpectation(group, want)
 	e.ctx.Emitf(model.Event{Group: group, Kind: model.EventExpectationLimit}, "%s; going on without the others", want.Missed)
 	e.Resume(group)

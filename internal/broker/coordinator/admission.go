@@ -13,7 +13,7 @@ import (
 
 // advanceClients admits and retries the joins that are due.
 func (co *Groups) advanceClients() {
-	var next time.Time
+	next := co.releaseStopping(time.Now())
 	for _, id := range co.clients.Timed() {
 		if sh := co.shardNow(id); sh != nil {
 			effects, deadline := co.clients.Group(id).Advance(time.Now(), sh, co.ledger.Ownership(id))
@@ -40,10 +40,6 @@ func (co *Groups) applyDueLeaves(now time.Time) {
 		}
 	}
 }
-
-// StopEnded applies the leaves of a process that is no longer stopping, before any later call sees
-// their group. It may be called on any goroutine, and does not block.
-func (co *Groups) StopEnded() { co.Loop.Post(func() { co.applyDueLeaves(co.Clock.Now()) }) }
 
 // idSource is the source of a shard's random member IDs. The IDs of one process's members differ only in
 // the random part. A classic group's leader sorts the members by ID, and Java's sticky assignors also

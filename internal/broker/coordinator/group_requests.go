@@ -56,6 +56,12 @@ func (w *waitingRequest) respond(resp kmsg.Response) {
 	w.updates <- requestUpdate{resp: resp}
 }
 
+// respondEarly responds in place of the shard, whose own response is then discarded.
+func (w *waitingRequest) respondEarly(resp kmsg.Response) {
+	w.respond(resp)
+	w.peer, w.deliver = nil, func(kmsg.Response) {}
+}
+
 func (w *waitingRequest) reject(code wire.Code) { w.respond(groups.Refuse(w.Body, int16(code))) }
 
 // newRequest wraps a member's request.
@@ -80,8 +86,7 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 		co.keptOut[w.Ticket] = w
 	}
 	if verdict == members.Defer {
-		w.respond(response.Left(w.Body))
-		w.peer, w.deliver = nil, func(kmsg.Response) {} // nothing waits for the shard's response
+		w.respondEarly(response.Left(w.Body))
 	}
 	co.carryOut(sh, group, effects)
 	switch {

@@ -55,6 +55,7 @@ type Groups struct {
 	lockstep map[string]*lockstep                  // by group
 	hidden   map[string]*hiddenMembers             // by group
 	starting func(group string) []*transport.Owner // see FindStarting
+	stopping map[*transport.Owner]time.Time        // since when, in wall-clock time
 }
 
 // shard is a group shard and the requests that wait in it.
@@ -77,6 +78,7 @@ func (sh *shard) Writable() bool { return !sh.log.UnderMinISR() }
 func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{Deps: d, options: o, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, rebalancing: map[string]bool{}}
 	co.clients, co.keptOut = members.NewTable(&co.controls, testEnv{co}), map[groups.Ticket]*waitingRequest{}
+	co.stopping = map[*transport.Owner]time.Time{}
 	co.ledger = ledger.New(ledgerEnv{co})
 	co.ledger.Audience, co.clients.Audience, co.lockstep = co.Audience, co.Audience, map[string]*lockstep{}
 	co.config = co.readConfig()

@@ -105,13 +105,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		call := w.call.snapshot(nil)
 		w.in.runHook(rule, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
-		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
-		r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: rule.Name})
-		defer r.EndDelay()
-		w.in.delays.active.Add(1)
-		defer w.in.delays.active.Add(-1)
-		w.in.Loop.Notify()
-		return r.SleepWhile(w.delays, a.Delay)
+		return w.delay(rule)
 	case a.Hold != nil:
 		w.in.noteRule(rule, r, "held before it is handled")
 		return a.Hold.wait(r, transport.KeepRequest)

@@ -63,6 +63,7 @@ type Link struct {
 	reg      *Registry
 	owner    *transport.Owner
 	listener *transport.Listener
+	cleanUp  context.CancelFunc // ends owner.Cleanup
 	startup
 	steps      steps
 	outcomes   joinOutcomes
@@ -81,30 +82,41 @@ func (reg *Registry) Open(name, fullName string, handle any, toldToStop, crashed
 		return nil, err
 	}
 	owner := &transport.Owner{Name: name, FullName: fullName, Handle: handle, ToldToStop: toldToStop, Crashed: crashed}
-	l, err := reg.Servers.AddListener(owner)
-	if err != nil {
+	link := &Link{reg: reg, owner: owner}
+	owner.Cleanup, link.cleanUp = context.WithCancel(context.Background())
+	var err error
+	if link.listener, err = reg.Servers.AddListener(owner); err != nil {
 		return nil, err
 	}
-	return &Link{reg: reg, owner: owner, listener: l}, nil
+	return link, nil
 }
 
 // Addrs returns the incarnation's broker addresses.
 func (l *Link) Addrs() []string { return l.listener.Addrs() }
 
 // BeginStop marks the incarnation as stopping, so that its members leave each group together.
-func (l *Link) BeginStop() { l.owner.MarkedStopping.Store(true) }
+func (l *Link) BeginStop() {
+	l.owner.MarkedStopping.Store(true)
+	l.AnnounceStop()
+}
+
+// AnnounceStop keeps an unmet ExpectMembers from blocking the stop that follows.
+func (l *Link) AnnounceStop() { l.reg.Groups.StopBegan(l.owner) }
+
+// BeginCleanup lifts the delays of fault rules for this incarnation, because its test has ended.
+func (l *Link) BeginCleanup() { l.cleanUp() }
 
 // EndStop removes that mark, and applies the leaves that still wait. CutOff applies them too.
 func (l *Link) EndStop() {
 	l.owner.MarkedStopping.Store(false)
-	l.reg.Groups.StopEnded()
+	l.reg.Groups.StopEnded(l.owner)
 }
 
 // CutOff closes the incarnation's listener and connections and discards its unhandled requests.
 // Its TCP ports stay reserved until Returned is called, even if the cluster closes first.
 func (l *Link) CutOff() {
 	l.owner.CutOff.Store(true)
-	l.reg.Groups.StopEnded()
+	l.reg.Groups.StopEnded(l.owner)
 	l.limit.Stop()
 	l.portsMu.Lock()
 	defer l.portsMu.Unlock()

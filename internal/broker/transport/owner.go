@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"sync/atomic"
 	"time"
 
@@ -26,6 +27,8 @@ type Owner struct {
 	Crashed func() bool
 	// MarkedStopping is set while a test closes the clients of a process that it runs itself.
 	MarkedStopping atomic.Bool
+	// Cleanup ends when the cleanup of the test begins to stop the process. It may be nil.
+	Cleanup context.Context
 	// Replaced is set when the next incarnation is about to start.
 	Replaced atomic.Bool
 	// Restarts counts how often the test has started such a process again at the same addresses.
@@ -38,6 +41,9 @@ type Owner struct {
 
 // IsStopping reports whether the test is stopping or restarting the process, by either means.
 func (o *Owner) IsStopping() bool { return o.MarkedStopping.Load() || o.ToldToStop() }
+
+// InCleanup reports whether the cleanup of the test is stopping the process. o may be nil.
+func (o *Owner) InCleanup() bool { return o != nil && o.Cleanup != nil && o.Cleanup.Err() != nil }
 
 // OwnerEnd describes how an incarnation has ended.
 type OwnerEnd struct {
