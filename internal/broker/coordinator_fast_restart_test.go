@@ -108,6 +108,12 @@ func (b *restartBed) join(id string) restartedMember {
 	return m
 }
 
+// kill closes the connections of a member that is fetching.
+func (b *restartBed) kill(m restartedMember) {
+	b.fetch(b.dial()).Close()
+	m.Close()
+}
+
 // askToJoin sends a join without waiting for its response.
 func (b *restartBed) askToJoin() {
 	time.Sleep(time.Millisecond)
@@ -150,7 +156,7 @@ func TestFastRestartReplacesAKilledMember(t *testing.T) {
 	for _, protocol := range []string{"classic", "consumer", "share", "streams"} {
 		t.Run(protocol, func(t *testing.T) {
 			withRestartBed(t, protocol, true, func(b *restartBed) {
-				b.join("old").Close()
+				b.kill(b.join("old"))
 				killed := time.Now()
 				b.join("new")
 				require.Less(b, time.Since(killed), 2*time.Second)
@@ -162,9 +168,36 @@ func TestFastRestartReplacesAKilledMember(t *testing.T) {
 	}
 }
 
-func TestFastRestartWaitsForAJoin(t *testing.T) {
+func TestFastRestartReplacesAMemberThatWasNotFetching(t *testing.T) {
 	forBothProtocols(t, true, func(b *restartBed) {
 		b.join("old").Close()
+		killed := time.Now()
+		b.join("new")
+		require.Less(b, time.Since(killed), 7*time.Second)
+		b.requireEviction()
+	})
+}
+
+// If the eviction came first, a healthy member could take partitions that it must then give back.
+func TestFastRestartEvictsWhenTheDelayedJoinContinues(t *testing.T) {
+	withRestartBed(t, "consumer", true, func(b *restartBed) {
+		old, idle := b.join("old"), b.join("idle")
+		b.join("healthy")
+		b.kill(old)
+		time.Sleep(500 * time.Millisecond)
+		idle.Close() // so the join waits beyond the old member's time to reconnect
+		time.Sleep(time.Millisecond)
+		b.join("new")
+		history := b.k.Group("g").History()
+		joined := slices.IndexFunc(history, func(e fakekafka.Event) bool { return e.Kind == groups.EventJoined && e.Member == "new" })
+		require.Len(b, b.evictions(), 2)
+		require.Equal(b, history[joined].At, b.evictions()[0].At)
+	})
+}
+
+func TestFastRestartWaitsForAJoin(t *testing.T) {
+	forBothProtocols(t, true, func(b *restartBed) {
+		b.kill(b.join("old"))
 		time.Sleep(30 * time.Second)
 		require.Empty(b, b.evictions())
 		b.join("new")
@@ -177,7 +210,7 @@ func TestFastRestartOfAMemberThatIsKilledInARebalance(t *testing.T) {
 		old := b.join("old")
 		b.askToJoin()
 		time.Sleep(2 * time.Second)
-		old.Close()
+		b.kill(old)
 		time.Sleep(2 * time.Second)
 		b.requireEviction()
 	})
@@ -197,7 +230,7 @@ func TestFastRestartOfAClientThatIsKilledBetweenItsJoins(t *testing.T) {
 
 func TestFastRestartWithAnotherAssignor(t *testing.T) {
 	withRestartBed(t, "classic", true, func(b *restartBed) {
-		b.join("old").Close()
+		b.kill(b.join("old"))
 		join := b.joinRequest("").(*kmsg.JoinGroupRequest)
 		join.Protocols[0].Name = "sticky"
 		require.Zero(b, b.dial().Do(join).(*kmsg.JoinGroupResponse).ErrorCode)
@@ -286,6 +319,17 @@ func TestFastRestartKeepsTheSessionOfARunningClient(t *testing.T) {
 			m.Close()
 			time.AfterFunc(900*time.Millisecond, func() { b.dial().Send(m.heartbeat) })
 		},
+		"reconnects for its next heartbeat": func(b *restartBed, m restartedMember) {
+			fetcher := b.fetch(b.dial()) // it then pauses its partition
+			time.Sleep(2 * time.Second)
+			interval := 3 * time.Second
+			if resp, ok := m.Do(m.heartbeat).(*kmsg.ConsumerGroupHeartbeatResponse); ok {
+				interval = time.Duration(resp.HeartbeatIntervalMillis) * time.Millisecond
+			}
+			fetcher.Close()
+			m.Close()
+			time.AfterFunc(interval, func() { b.dial().Send(m.heartbeat) })
+		},
 		"still fetches": func(b *restartBed, m restartedMember) {
 			b.fetch(b.dial())
 			m.Close()
@@ -351,7 +395,7 @@ func TestFastRestartAfterAMemberHasRecoveredFromAFault(t *testing.T) {
 		old.Do(old.heartbeat)
 		time.Sleep(time.Second)
 		old.Do(old.heartbeat)
-		old.Close()
+		b.kill(old)
 		b.join("new")
 		b.requireEviction()
 	})
@@ -359,7 +403,7 @@ func TestFastRestartAfterAMemberHasRecoveredFromAFault(t *testing.T) {
 
 func TestWaitForAKilledMemberIsDiagnosed(t *testing.T) {
 	forBothProtocols(t, false, func(b *restartBed) {
-		b.join("old").Close()
+		b.kill(b.join("old"))
 		time.Sleep(2 * time.Second)
 		require.Empty(b, b.k.Diagnoses(), "no client waits")
 

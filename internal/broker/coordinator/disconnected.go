@@ -31,12 +31,15 @@ type Disconnected struct {
 	groups.MemberState
 	Why   Disconnection
 	Since time.Time // wall-clock time
+	// Noticed is when a running client would have noticed the disconnect. It is set for ClosedAll.
+	Noticed time.Time
 }
 
+// graceLeft returns how much longer the member's client may take to reconnect.
+func (d Disconnected) graceLeft() time.Duration { return reconnectGrace - time.Since(d.Noticed) }
+
 // IsGone reports whether the member's process has probably ended.
-func (d Disconnected) IsGone() bool {
-	return d.Why == ClosedAll && time.Since(d.Since) >= reconnectGrace
-}
+func (d Disconnected) IsGone() bool { return d.Why == ClosedAll && d.graceLeft() <= 0 }
 
 // Awaited returns the disconnected members that another client waits for. That client has asked to
 // join since the disconnect, or is a member in a rebalance.
@@ -65,13 +68,13 @@ func (co *Groups) disconnected(s groups.State, newcomer string) (all []Disconnec
 		client := clients.Client(m.ID)
 		// A negative epoch marks a static member that has left and plans to return.
 		if isOnlyInLog := client == nil && m.Epoch >= 0; isOnlyInLog {
-			all = append(all, Disconnected{m, CutOff, sh.loadedAt})
+			all = append(all, Disconnected{MemberState: m, Why: CutOff, Since: sh.loadedAt})
 		}
 		c := connected(client)
 		if c == nil || c.conn.IsOpen() || c.Link().Crashed {
 			continue
 		}
-		d := Disconnected{m, ClosedAll, c.conn.ClosedAt()}
+		d := Disconnected{MemberState: m, Why: ClosedAll, Since: c.conn.ClosedAt()}
 		hasOwnID := usersOfID[c.ID] == 1 && !clientprofile.IsDefaultClientID(c.ID)
 		deliveries, _ := co.ledger.Group(s.ID)
 		switch {
@@ -79,10 +82,25 @@ func (co *Groups) disconnected(s groups.State, newcomer string) (all []Disconnec
 			d.Why = CutOff
 		case deliveries.HasFetchConnection(m.ID), hasOwnID && co.Journal.Clients.IsConnected(c.conn.ClientKey()):
 			d.Why = OtherConnection
+		default:
+			d.Noticed = co.noticedAt(s, d)
 		}
 		all = append(all, d)
 	}
 	return all
+}
+
+// noticedAt returns when a running client would use a new connection at the latest, apart from the
+// time that it takes to open one. A client that was fetching or joining does so at once. Any other,
+// such as one whose partitions are paused, may do nothing until its next heartbeat.
+func (co *Groups) noticedAt(s groups.State, d Disconnected) time.Time {
+	deliveries, _ := co.ledger.Group(s.ID)
+	// The ledger has no fetches of a share group, whose members own no partition that they could lose.
+	isBusy := d.ParkedIn != "" || s.Protocol == groupstate.Share || deliveries.FetchedUntilClose(d.ID, d.Since.Add(-reconnectGrace))
+	if due := co.clients.Group(s.ID).NextHeartbeat(d.ID); !isBusy && due.After(d.Since) {
+		return due
+	}
+	return d.Since
 }
 
 // isCutOff reports whether the cluster may have caused a client's disconnect, or may keep it from

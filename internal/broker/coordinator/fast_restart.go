@@ -25,12 +25,13 @@ const sessionSkipped = "its client has no connection left; -fast-restart skipped
 type FastRestart struct {
 	co        *Groups
 	producers map[string][]*transport.Conn // the connections of each transactional ID
+	delayed   map[string]int               // the number of joins that beforeJoin delays, by group
 }
 
 // NewFastRestart returns the shortcut. The caller adds Stage to the request chain and starts Run.
 func NewFastRestart(co *Groups) *FastRestart {
 	co.fastRestart = true
-	return &FastRestart{co: co, producers: map[string][]*transport.Conn{}}
+	return &FastRestart{co: co, producers: map[string][]*transport.Conn{}, delayed: map[string]int{}}
 }
 
 // HasFastRestart reports whether NewFastRestart was called.
@@ -49,6 +50,9 @@ func (f *FastRestart) Run() {
 }
 
 func (f *FastRestart) endAwaited(group string) {
+	if f.delayed[group] > 0 {
+		return // that join removes the members itself, so that no other takes their partitions first
+	}
 	isClosed := func(c *members.Client) bool { return !c.Link().Open }
 	if slices.ContainsFunc(f.co.clients.Group(group).Clients(), isClosed) {
 		s, _ := f.co.State(group)
@@ -98,17 +102,29 @@ func (f *FastRestart) beforeJoin(r *transport.Request, joiner wire.Member) error
 	if r.Key == wire.JoinGroup && joiner.ID != "" {
 		return nil
 	}
-	step := func() time.Duration { return f.makeWay(r, joiner) }
-	wait, err := eventloop.Call(f.co.Loop, step)
+	group := wire.GroupOf(r.Body)
+	wait, err := eventloop.Call(f.co.Loop, func() time.Duration {
+		wait := f.makeWay(r, joiner)
+		if wait > 0 {
+			f.delayed[group]++
+		}
+		return wait
+	})
 	if err != nil || wait <= 0 {
 		return err
 	}
+	defer f.co.Loop.Post(func() {
+		f.delayed[group]--
+		if f.delayed[group] == 0 {
+			delete(f.delayed, group)
+		}
+	})
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
 	if err := r.WaitFor(ctx.Done(), transport.DropRequest); err != nil {
 		return err
 	}
-	_, err = eventloop.Call(f.co.Loop, step)
+	_, err = eventloop.Call(f.co.Loop, func() time.Duration { return f.makeWay(r, joiner) })
 	return err
 }
 
@@ -124,7 +140,7 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 			f.abortTransactions(group, d) // Kafka itself replaces the member, without a rebalance
 			return 0
 		}
-		wait = max(wait, reconnectGrace-time.Since(d.Since))
+		wait = max(wait, d.graceLeft())
 	}
 	f.endGone(group, candidates)
 

@@ -137,7 +137,7 @@ func (f *fetchOp) finish() {
 	if f.bytes > 0 {
 		f.spins = 0
 	}
-	f.activity.End(f.h.Ledger.Seq(), f.bytes > 0, f.maxWait > 0)
+	f.activity.End(f.h.Ledger.Now(), f.bytes > 0, f.maxWait > 0)
 	f.r, f.sessions, f.session, f.own, f.box, f.included = nil, nil, nil, nil, nil, nil
 	if len(f.targets) > 1024 { // do not keep the buffers of a large full fetch for the life of the connection
 		f.list, f.targetBuf, f.targets, f.parts, f.results, f.order, f.spare = nil, nil, nil, nil, nil, nil, nil

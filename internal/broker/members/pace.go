@@ -117,3 +117,14 @@ func (g *Group) MissesHeartbeats(wall time.Time, member string, closedFor time.D
 	interval := r.pace.interval(3 * maxAlignedInterval)
 	return closedFor >= max(2*interval, ReconnectLimit)
 }
+
+// NextHeartbeat returns when a member's next heartbeat is due, or the zero time if it has had no
+// response yet. An interval that is not measured yet counts as the default of classic clients.
+func (g *Group) NextHeartbeat(member string) time.Time {
+	const defaultInterval = 3 * time.Second
+	r := g.joined[member]
+	if r == nil || !r.isPaced() {
+		return time.Time{}
+	}
+	return r.pace.responded.Add(r.pace.interval(3 * defaultInterval))
+}

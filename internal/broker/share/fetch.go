@@ -60,7 +60,7 @@ func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
 	} else if f.topError = s.update(req); f.topError == wire.None && f.hasRoom() {
 		s.activity.Begin()
 		err := f.poll()
-		s.activity.End(m.Groups.Ledger().Seq(), f.acquired(), req.MaxWaitMillis > 0)
+		s.activity.End(m.Groups.Ledger().Now(), f.acquired(), req.MaxWaitMillis > 0)
 		if err != nil {
 			return nil, err
 		}

@@ -1,18 +1,37 @@
 package ledger
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // HasFetchConnection reports whether a member still has a connection on which it has fetched one of
 // the partitions that it owns. It ignores the connections of other consumers with the same client ID.
 func (g *Group) HasFetchConnection(memberID string) bool {
+	return g.hasReader(memberID, func(r *reader) bool {
+		hasOneGroup := len(r.src.readers) == 1
+		return r.current() && (hasOneGroup || r.a.p.hasConnectionPerOwner(r.src.sourceKey)) && r.src.conn.inUse()
+	})
+}
+
+// FetchedUntilClose reports whether a member has closed a connection on which it was still fetching
+// one of its partitions at or after a wall-clock time.
+func (g *Group) FetchedUntilClose(memberID string, since time.Time) bool {
+	return g.hasReader(memberID, func(r *reader) bool {
+		activity := r.src.activity
+		if !r.started || r.period != r.a.owner || r.src.conn.inUse() {
+			return false
+		}
+		return activity.inFlight.Load() || activity.endedAt.Load() >= since.UnixNano()
+	})
+}
+
+// hasReader reports whether one of a member's readers matches.
+func (g *Group) hasReader(memberID string, matches func(*reader) bool) bool {
 	isMembers := func(r *reader) bool {
 		// A late fetch of the previous owner makes its connection current.
 		isOtherMembers := r.member != memberID && g.l.env.HasMember(g.id, r.member)
-		if !r.current() || isOtherMembers || r.overlap.holds() {
-			return false
-		}
-		hasOneGroup := len(r.src.readers) == 1
-		return (hasOneGroup || r.a.p.hasConnectionPerOwner(r.src.sourceKey)) && r.src.conn.inUse()
+		return !isOtherMembers && matches(r) && !r.overlap.holds()
 	}
 	for _, a := range g.accounts {
 		if a.ownerHasReader(memberID, isMembers) {

@@ -14,6 +14,7 @@ type Activity struct {
 	delivered atomic.Bool   // the latest response had records
 	polls     atomic.Bool   // the latest request did not wait, so the client fetches at a pace of its own
 	ended     atomic.Uint64 // Ledger.Seq at the latest response
+	endedAt   atomic.Int64  // the wall-clock time of that response, in Unix nanoseconds
 }
 
 // Begin records the arrival of a request.
@@ -37,10 +38,11 @@ func (a *Activity) Request() uint64 { return a.request.Load() }
 // Superseded reports whether a later request than the given one has listed all partitions.
 func (a *Activity) Superseded(request uint64) bool { return request < a.listed.Load() }
 
-// End records the end of the current request. seq is the result of [Ledger.Seq]. waits reports
+// End records the end of the current request. now is the result of [Ledger.Now]. waits reports
 // whether the request asked the broker to wait for records.
-func (a *Activity) End(seq uint64, delivered, waits bool) {
-	a.ended.Store(seq)
+func (a *Activity) End(now Stamp, delivered, waits bool) {
+	a.ended.Store(now.Seq)
+	a.endedAt.Store(now.Wall)
 	a.delivered.Store(delivered)
 	a.polls.Store(!waits)
 	a.inFlight.Store(false)

@@ -130,6 +130,9 @@ func New(env Env) *Ledger {
 // Seq returns the sequence number for a request that starts now. Any goroutine may call it.
 func (l *Ledger) Seq() uint64 { return l.seq.Load() }
 
+// Now returns the current stamp, without advancing it. Any goroutine may call it.
+func (l *Ledger) Now() Stamp { return Stamp{Seq: l.Seq(), Wall: l.env.Wall()} }
+
 // Stamp returns a stamp that is later than all requests so far.
 func (l *Ledger) Stamp() Stamp { return Stamp{Seq: l.seq.Add(1), Wall: l.env.Wall()} }
 

@@ -502,7 +502,7 @@ func TestLateFetchOnAClosedConnectionIsNotAnotherConsumer(t *testing.T) {
 func TestCommittedRecordsDoNotExcuseAStoppedFetch(t *testing.T) {
 	w := newWorld()
 	m := w.join("g", "m", "c")
-	w.dial("c").fetch(0, 5).last.Activity.End(w.l.Seq(), true, true)
+	w.dial("c").fetch(0, 5).last.Activity.End(w.l.Now(), true, true)
 	ok, _ := m.Fetching("m", orders0, w.l.Stamp(), nil)
 	require.True(t, ok, "the records may be buffered")
 	m.commit(5)
