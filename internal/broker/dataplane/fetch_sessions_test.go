@@ -32,7 +32,7 @@ func TestFirstIncrementalFetchSkipsCaughtUpPartitions(t *testing.T) {
 	require.NoError(t, st.CreateFromSpecs([]metadata.TopicSpec{{Name: "orders", Partitions: 50}}))
 	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})
 	require.NoError(t, err)
-	h := New(Deps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
+	h := New(Deps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(clockOnly{})})
 	h.ResetSessions(1)
 
 	s := &transport.Session{}
@@ -60,3 +60,8 @@ func TestFirstIncrementalFetchSkipsCaughtUpPartitions(t *testing.T) {
 	require.Empty(t, fetch(id, 1, 7, 8, 1).Topics)
 	require.Empty(t, due())
 }
+
+// clockOnly is the environment of a ledger without groups.
+type clockOnly struct{ ledger.Env }
+
+func (clockOnly) Wall() int64 { return 0 }
