@@ -214,9 +214,9 @@ func (g *Group) AwaitStable(tb testing.TB, n int) {
 // [WaitLimit] the group continues with the members that it has; the timeline and later failures
 // report this.
 //
-// It does not block the stop of a process. A member without partitions is asked to send its waiting
-// JoinGroup again, which lets its client close while the others keep waiting. If a JoinGroup still
-// waits 1 s after the stop began, the group continues as it does after WaitLimit.
+// A stopping process leaves while the other members keep waiting. If its client cannot leave within
+// 1 s, for example because it owns partitions, the group continues as it does after WaitLimit.
+// [App.Stop] first waits up to half of WaitLimit if starting processes could bring the group to n.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members, as AwaitStable
 // does, but returns at once. The request has no time limit, and ends with the next admission or

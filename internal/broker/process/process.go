@@ -106,7 +106,7 @@ func (l *Link) AnnounceStop() { l.reg.Groups.StopBegan(l.owner) }
 // BeginCleanup lifts the delays of fault rules for this incarnation, because its test has ended.
 func (l *Link) BeginCleanup() { l.cleanUp() }
 
-// EndStop removes that mark, and applies the leaves that still wait. CutOff applies them too.
+// EndStop undoes BeginStop, and applies the leaves that still wait. CutOff applies them too.
 func (l *Link) EndStop() {
 	l.owner.MarkedStopping.Store(false)
 	l.reg.Groups.StopEnded(l.owner)
