@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270103103051-8e603b9dd3c2
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270103103051-8e603b9dd3c2
+	github.com/fakekafka/fakekafka v0.0.0-20270103110505-6dcfd8d8ca33
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270103110505-6dcfd8d8ca33
 	github.com/moby/moby/api v1.56.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0
