@@ -1,7 +1,7 @@
 // Package avro implements Avro for the schema registry.
 //
-// The library github.com/twmb/avro reads decimals, and the tests compare payloads with it. The rest
-// is here for these reasons:
+// The tests compare payloads with the library github.com/twmb/avro. The package itself does not use
+// that library, for these reasons:
 //
 //   - Parsing schemas. The registry needs positions in errors, and must read what Confluent's server
 //     may store, such as a default of the wrong type.

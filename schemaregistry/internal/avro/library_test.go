@@ -4,12 +4,26 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"math/rand/v2"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	library "github.com/twmb/avro"
 )
+
+func TestDecimalsAgreeWithTheLibrary(t *testing.T) {
+	random := rand.NewChaCha8([32]byte{})
+	for size := range 40 {
+		for _, scale := range []int{0, 1, 18, 100} {
+			data := make([]byte, size)
+			_, _ = random.Read(data)
+			text, err := appendDecimal(nil, &node{precision: 100, scale: scale}, data)
+			require.NoError(t, err)
+			require.Equal(t, library.RatFromBytes(data, scale).FloatString(scale), string(text), "%x", data)
+		}
+	}
+}
 
 // requireLibraryAgrees requires that the library reads a payload and writes the same bytes again.
 func requireLibraryAgrees(t *testing.T, s *schema, payload []byte) {

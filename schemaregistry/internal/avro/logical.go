@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	library "github.com/twmb/avro"
-
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
@@ -130,7 +129,7 @@ func appendDecimal(dst []byte, n *node, data []byte) ([]byte, error) {
 	if len(data) > maxDecimalBytes {
 		return dst, fmt.Errorf("the decimal exceeds the limit of %d digits", jsontree.MaxDigits)
 	}
-	text, digits := decimalText(n, library.RatFromBytes(data, n.scale))
+	text, digits := decimalText(n, format.Scaled(format.FromTwosComplement(data), n.scale))
 	if digits > n.precision {
 		return dst, fmt.Errorf("the decimal has %d digits, and its precision is %d", digits, n.precision)
 	}

@@ -84,14 +84,11 @@ func formatDecimal(m *wireMessage) string {
 	if len(data) == 0 || len(data) > maxDecimalSize || scale < -maxDecimalSize || scale > maxDecimalSize {
 		return ""
 	}
-	n := new(big.Int).SetBytes(data)
-	if data[0] >= 0x80 {
-		n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(data))))
-	}
+	n := format.FromTwosComplement(data)
 	if scale < 0 {
 		return n.String() + "e" + strconv.Itoa(-scale)
 	}
-	return new(big.Rat).SetFrac(n, new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(scale)), nil)).FloatString(scale)
+	return format.Scaled(n, scale).FloatString(scale)
 }
 
 // parseDecimal takes the scale and the precision from the digits, as Java's BigDecimal does.
