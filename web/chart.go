@@ -12,14 +12,14 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/web/internal/chart"
-	"github.com/fakekafka/fakekafka/web/internal/page"
+	"github.com/fakekafka/fakekafka/internal/chart"
+	"github.com/fakekafka/fakekafka/internal/page"
 )
 
 // WriteChart writes the rebalance charts of the given groups, or of all groups if none is given, as
 // one self-contained HTML document.
 func WriteChart(w io.Writer, k *fakekafka.Cluster, groups ...string) error {
-	return page.WriteReport(w, "Rebalance chart", chart.Of(k, groups...))
+	return page.WriteReport(w, page.ChartTitle, chart.Of(k, groups...))
 }
 
 // SaveChartOnFailure saves the document of [WriteChart] when the test ends, if it has failed, and

@@ -19,10 +19,10 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/page"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/web/internal/api"
 	"github.com/fakekafka/fakekafka/web/internal/guard"
-	"github.com/fakekafka/fakekafka/web/internal/page"
 )
 
 // Option configures [Listen] or [NewHandler].

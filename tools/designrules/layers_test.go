@@ -61,20 +61,21 @@ var layers = []layer{
 	{"internal", "check/wait"},
 	{"", "fakekafka"},
 
-	// What is built on the Go API. The registry comes late, so that only the command links the
-	// schema libraries.
-	{"internal", "clusterspec containerhooks kfakehooks"},
+	// What is built on the Go API. The registry and package web come late, so that only the command
+	// compiles the schema libraries and the HTTP API.
+	{"internal", "chart clusterspec containerhooks kfakehooks"},
+	{"internal", "page"},
 	{"internal/search", "guests promise schedule"},
 	{"internal/search", "plan report"},
 	{"internal/search", "capture"},
-	{"", "external/... web/..."},
+	{"", "external/..."},
 	{"internal/search", "inject"},
 	{"internal/search", "cause judge"},
 	{"internal", "search"},
 	{"servicetest/internal", "growth plan verdict"},
 	{"servicetest/internal", "report"},
 	{"servicetest/internal", "traffic"},
-	{"", "explore schemaregistry servicetest"},
+	{"", "explore schemaregistry servicetest web/..."},
 
 	// The command.
 	{"cmd/fakekafka/internal", "program"},
@@ -109,7 +110,7 @@ var restrictions = []restriction{{
 	}, rulePackages...),
 	why: "a state machine uses only other state machines, constant tables and pure functions",
 }, {
-	from:   []string{"cmd", "explore", "external", "internal/search", "schemaregistry", "web"},
+	from:   []string{"cmd", "explore", "external", "internal/chart", "internal/search", "schemaregistry", "web"},
 	folder: "internal/broker",
 	except: []string{"internal/broker/datadir", "internal/broker/memguard"},
 	why:    "it must reach a running broker through package fakekafka or internal/core",

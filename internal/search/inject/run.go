@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/chart"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/page"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
-	"github.com/fakekafka/fakekafka/web"
 )
 
 // Run is one execution of the test. Its exported methods are for the functions in Config.Begin and
@@ -91,10 +92,10 @@ func (r *Run) saveChart() {
 		return
 	}
 	core.Of(r.k).RevealGuests()
-	var chart bytes.Buffer
-	if web.WriteChart(&chart, r.k) == nil {
+	var document bytes.Buffer
+	if page.WriteReport(&document, page.ChartTitle, chart.Of(r.k)) == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.chart = chart.Bytes()
+		r.chart = document.Bytes()
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/web/internal/chart"
-	"github.com/fakekafka/fakekafka/web/internal/page"
+	"github.com/fakekafka/fakekafka/internal/chart"
+	"github.com/fakekafka/fakekafka/internal/page"
 )
 
 const maxRecorders = 16
@@ -73,6 +73,6 @@ func (s *server) chartDocument(r *http.Request) (any, error) {
 		charts = chart.Of(s.k)
 	}
 	var b bytes.Buffer
-	err := page.WriteReport(&b, "Rebalance chart", charts)
+	err := page.WriteReport(&b, page.ChartTitle, charts)
 	return document{"text/html; charset=utf-8", b.Bytes()}, withStatus(http.StatusInternalServerError, err)
 }

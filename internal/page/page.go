@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/web/internal/chart"
+	"github.com/fakekafka/fakekafka/internal/chart"
 )
 
 //go:embed assets
@@ -60,6 +60,9 @@ const report = `<!doctype html>
 </body>
 </html>
 `
+
+// ChartTitle is the title of a saved chart that is not named after a test.
+const ChartTitle = "Rebalance chart"
 
 // WriteReport writes the charts as one HTML document that loads nothing else.
 func WriteReport(w io.Writer, title string, charts []chart.Chart) error {
