@@ -132,6 +132,10 @@ func (f *FastRestart) beforeJoin(r *transport.Request, joiner wire.Member) error
 func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait time.Duration) {
 	group, isClassic := wire.GroupOf(r.Body), r.Key == wire.JoinGroup
 	s, _ := f.co.State(group)
+	// The broker may read a close at any moment. If this check came second, both could miss it.
+	hasUnreadClose := slices.ContainsFunc(f.co.clients.Group(group).Clients(), func(c *members.Client) bool {
+		return c.Link().Open && c.Abandoned()
+	})
 	candidates := slices.DeleteFunc(f.co.disconnected(s, r.ClientID), func(d Disconnected) bool {
 		return d.Why != ClosedAll || d.ID == joiner.ID
 	})
@@ -144,12 +148,11 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 	}
 	f.endGone(group, candidates)
 
-	hasUnreadClose := func(c *members.Client) bool { return c.Link().Open && c.Abandoned() }
 	switch {
+	case hasUnreadClose: // that member still counts as heartbeating
+		return reconnectGrace + restartCheckInterval
 	case isClassic && f.co.anyHeartbeats(s):
 		return 0 // the others need a heartbeat interval to rejoin, and Run acts meanwhile
-	case slices.ContainsFunc(f.co.clients.Group(group).Clients(), hasUnreadClose):
-		return reconnectGrace + restartCheckInterval
 	}
 	return wait
 }
