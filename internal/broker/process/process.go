@@ -54,7 +54,7 @@ func NewRegistry(d Deps) *Registry {
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
 		latest: map[*transport.Owner]*Link{},
 	}
-	d.Groups.FindStarting(reg.newcomers)
+	d.Groups.FindStarting(reg.Newcomers)
 	return reg
 }
 

@@ -147,9 +147,9 @@ func (reg *Registry) Starting() (all []Starting) {
 	return all
 }
 
-// newcomers returns the processes in a group's scope that have not joined a group, fetched or produced
+// Newcomers returns the processes in a group's scope that have not joined a group, fetched or produced
 // and can be expected to, sorted by name. Unlike Starting, it has no time limit. It runs on the loop.
-func (reg *Registry) newcomers(group string) (all []*transport.Owner) {
+func (reg *Registry) Newcomers(group string) (all []*transport.Owner) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	for owner, l := range reg.latest {
