@@ -44,3 +44,12 @@ func (l *Link) ExpectNoJoin(groups []string) {
 	defer l.reg.mu.Unlock()
 	l.neverJoins = groups
 }
+
+// Disregard removes a process from the Joiners of a group, until the test starts it again.
+func (reg *Registry) Disregard(j Joiner, group string) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	if l := reg.latest[j.Owner]; l != nil {
+		l.disregardedBy = append(l.disregardedBy, group)
+	}
+}

@@ -127,7 +127,8 @@ func (l *Link) CutOff() {
 func (l *Link) Returned() {
 	l.portsMu.Lock()
 	defer l.portsMu.Unlock()
-	if l.returned = true; l.releasePorts != nil {
+	l.returned = true
+	if l.releasePorts != nil {
 		l.releasePorts()
 	}
 }

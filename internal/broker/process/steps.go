@@ -60,7 +60,9 @@ func (l *Link) Step(name string, call func() error, around func(call func() erro
 	began := last
 	defer advance(func(now time.Time, took time.Duration) {
 		s.release(now, took)
-		if s.Steps, s.ended = s.Steps-1, now; now.Sub(began) >= stepGap { // a loop of quick calls is a poll
+		s.Steps--
+		s.ended = now
+		if now.Sub(began) >= stepGap { // a loop of quick calls is a poll
 			s.Until = now.Add(stepGap)
 		}
 	})

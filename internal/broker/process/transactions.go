@@ -30,7 +30,7 @@ func (reg *Registry) ActiveTransactions() (all []Transaction) {
 		if l == nil || owner.CutOff.Load() {
 			continue
 		}
-		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.blocked(owner) {
+		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.isBlocked(owner) {
 			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
 		}
 	}

@@ -1,0 +1,157 @@
+package process
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// Each selection is a pure function of a snapshot, and its result is sorted by name. The methods of
+// Registry in this file run on the loop. TestProcessSelections compares them.
+//
+//	Selection   Used by                       Phases                        After StartLimit
+//	Starting    waits for lag and idleness    starting, rejoining, cutOff   only cutOff
+//	Newcomers   lockstep and ExpectMembers    starting, cutOff              the same
+//	Joiners     waits that have just passed   any without earlier groups    none
+//	Consumers   waits for an empty group      any with that group           the same
+
+// Starting is an application that is starting or restarting.
+type Starting struct {
+	Name, Scope string
+	// Groups are those that it was in before and has yet to join again.
+	Groups []string
+	Again  bool // it has run before
+}
+
+// String describes the application for a failure message.
+func (s Starting) String() string {
+	if len(s.Groups) == 0 && s.Again {
+		return fmt.Sprintf("process %q is restarting", s.Name)
+	}
+	if len(s.Groups) == 0 {
+		return fmt.Sprintf("process %q is starting: it has not joined a group, fetched or produced yet", s.Name)
+	}
+	return fmt.Sprintf("process %q is restarting: it has not rejoined %q yet", s.Name, s.Groups)
+}
+
+// Starting returns the applications that are starting or restarting.
+func (reg *Registry) Starting() []Starting {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().starting()
+}
+
+func (s snapshot) starting() (all []Starting) {
+	for _, p := range s.processes {
+		switch {
+		case p.phase == cutOff:
+			all = append(all, Starting{p.owner.Name, p.Scope, sorted.Keys(p.groups()), true})
+		case (p.phase == starting || p.phase == rejoining) && !p.overdue:
+			missing := slices.DeleteFunc(sorted.Keys(p.expected), func(g string) bool { return p.joined[g] })
+			all = append(all, Starting{p.owner.Name, p.Scope, missing, p.restart})
+		}
+	}
+	sorted.Func(all, func(a, b Starting) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Newcomers returns the processes in a group's scope that have not begun and can be expected to.
+func (reg *Registry) Newcomers(group string) []*transport.Owner {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().newcomers(group)
+}
+
+func (s snapshot) newcomers(group string) (all []*transport.Owner) {
+	for _, p := range s.processes {
+		if !p.isAvailableTo(group) {
+			continue
+		}
+		if p.phase == cutOff || (p.phase == starting && !s.isBlocked(p.owner)) {
+			all = append(all, p.owner)
+		}
+	}
+	sorted.Func(all, func(a, b *transport.Owner) int { return strings.Compare(a.FullName, b.FullName) })
+	return all
+}
+
+// isAvailableTo reports whether the application runs in a group's scope, and is not being stopped.
+func (p state) isAvailableTo(group string) bool {
+	return strings.HasPrefix(group, p.Scope) && p.phase != ended && !p.isStopping
+}
+
+// Joiner is a new process that may be about to join a group.
+type Joiner struct {
+	*transport.Owner
+	Scope   string
+	Started time.Time
+}
+
+// Joiners returns the new processes of a group's scope that may be about to join it. It omits those
+// that the test blocks, and those passed to Disregard.
+func (reg *Registry) Joiners(group string) []Joiner {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().joiners(group)
+}
+
+func (s snapshot) joiners(group string) (all []Joiner) {
+	for _, p := range s.processes {
+		if !p.isNewTo(group) || !p.isAvailableTo(group) {
+			continue
+		}
+		isSimilarMember := func(other state) bool { return other.joined[group] && p.startsLike(other) }
+		mayJoin := !p.hasBegun || slices.ContainsFunc(s.processes, isSimilarMember)
+		if mayJoin && !s.isBlocked(p.owner) {
+			all = append(all, Joiner{p.owner, p.Scope, p.started})
+		}
+	}
+	sorted.Func(all, func(a, b Joiner) int { return strings.Compare(a.FullName, b.FullName) })
+	return all
+}
+
+// isNewTo reports whether a group's waits still expect the first join of the process.
+func (p state) isNewTo(group string) bool {
+	isRuledOut := p.overdue || slices.Contains(p.disregardedBy, group) || slices.Contains(p.neverJoins, group)
+	return len(p.expected) == 0 && !p.joined[group] && !isRuledOut
+}
+
+// startsLike reports whether another process has also done all that this one has done so far. Both may
+// then be instances of a service that has several groups, or that produces or fetches before it joins.
+func (p state) startsLike(other state) bool {
+	for group := range p.joined {
+		if !other.joined[group] {
+			return false
+		}
+	}
+	return len(p.joined) > 0 || other.workedFirst
+}
+
+// Consumer is a running application that is or was in a group.
+type Consumer struct {
+	Name string
+	// HasJoined is false if it has restarted and has not joined any group since.
+	HasJoined bool
+}
+
+// Consumers returns the applications that belong to a group and are neither paused nor held.
+func (reg *Registry) Consumers(group string) []Consumer {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().consumers(group)
+}
+
+func (s snapshot) consumers(group string) (all []Consumer) {
+	for _, p := range s.processes {
+		belongs := p.joined[group] || (len(p.joined) == 0 && p.expected[group])
+		if belongs && p.phase != ended && !s.isBlocked(p.owner) {
+			all = append(all, Consumer{p.owner.Name, p.joined[group]})
+		}
+	}
+	sorted.Func(all, func(a, b Consumer) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
