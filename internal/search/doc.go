@@ -1,5 +1,5 @@
-// Package search runs the fault search of package explore and of the command. It orders the runs
-// and owns the budget.
+// Package search runs the fault search of package explore, package servicetest and the command. It
+// orders the runs and owns the budget.
 //
 // A search first runs the test without faults. This clean run gives the steps, the baseline of the
 // application's timers, and the reference output. Package plan turns them into schedules.
