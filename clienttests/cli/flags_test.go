@@ -64,28 +64,44 @@ func TestConflictingAddressesAreReported(t *testing.T) {
 
 func TestReferenceListsEveryFlag(t *testing.T) {
 	t.Parallel()
-	help, err := command(t, nil, "-help").CombinedOutput()
-	require.NoError(t, err)
 	page, err := os.ReadFile("../../docs/reference/cli.md")
 	require.NoError(t, err)
-	exploreHelp, err := command(t, nil, "explore", "-help").CombinedOutput()
-	require.NoError(t, err)
-	explorePage, err := os.ReadFile("../../docs/explore-command.md")
-	require.NoError(t, err)
-	names := func(prefix string, text []byte) (all []string) {
-		for _, m := range regexp.MustCompile("(?m)^"+prefix+"(-[a-z-]+)").FindAllSubmatch(text, -1) {
+	inHelp := func(args ...string) (all []string) {
+		help, err := command(t, nil, append(args, "-help")...).CombinedOutput()
+		require.NoError(t, err)
+		for _, m := range regexp.MustCompile(`(?m)^  (-[a-z-]+)`).FindAllSubmatch(help, -1) {
 			all = append(all, string(m[1]))
 		}
 		return all
 	}
-	require.Contains(t, names("  ", help), "-topic")
-	require.ElementsMatch(t, names("  ", help), names("\\| `", page))
+	// listed has the flags in the first column of the page's tables, by subcommand. Those outside a
+	// section "Flags of SUBCOMMAND" are the broker's, under "".
+	listed := map[string][]string{}
+	for section := range strings.SplitSeq(string(page), "\n## ") {
+		heading, _, _ := strings.Cut(section, "\n")
+		subcommand, ok := strings.CutPrefix(heading, "Flags of ")
+		if !ok {
+			subcommand = ""
+		}
+		for _, cell := range regexp.MustCompile("(?m)^\\| `-[^|]*").FindAllString(section, -1) {
+			for _, m := range regexp.MustCompile("`(-[a-z-]+)").FindAllStringSubmatch(cell, -1) {
+				listed[subcommand] = append(listed[subcommand], m[1])
+			}
+		}
+	}
+	broker, explore := inHelp(), inHelp("explore")
+	require.Contains(t, broker, "-topic")
+	require.ElementsMatch(t, broker, listed[""])
 
-	own := slices.DeleteFunc(names("  ", exploreHelp), func(name string) bool { return slices.Contains(names("  ", help), name) })
+	require.Contains(t, explore, "-listen")
+	require.NotContains(t, explore, "-http")
+	own := slices.DeleteFunc(explore, func(name string) bool { return slices.Contains(broker, name) })
 	require.Contains(t, own, "-promise")
-	require.ElementsMatch(t, own, names("\\| `", explorePage))
-	require.Contains(t, names("  ", exploreHelp), "-listen")
-	require.NotContains(t, names("  ", exploreHelp), "-http")
+	require.ElementsMatch(t, own, listed["explore"])
+
+	for _, subcommand := range []string{"produce", "consume"} {
+		require.ElementsMatch(t, inHelp(subcommand), append(listed[subcommand], "-http", "-http-token"), subcommand)
+	}
 }
 
 func TestReferenceListsEveryDiagnosis(t *testing.T) {
