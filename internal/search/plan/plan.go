@@ -61,115 +61,174 @@ var classes = []class{
 // Singles sorts every allowed fault at every stable step into a tier.
 func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	visits = slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return !v.Stable() })
-	p := Singles{Applicable: map[schedule.Kind]bool{}}
-	planned := map[schedule.Fault]bool{}
-	plan := func(tier *[]schedule.Schedule, k schedule.Kind, v schedule.Visit) {
-		f := schedule.Fault{Kind: k, Step: v.Step}
-		if planned[f] {
-			return
-		}
-		planned[f], p.Applicable[k] = true, true
-		if c.hasEquivalent(k, v, base) {
-			p.Equivalent++
-		} else {
-			*tier = append(*tier, schedule.Schedule{f})
-		}
+	p := planner{
+		Options: c, base: base, visits: visits,
+		planned: map[schedule.Fault]bool{}, tiers: Singles{Applicable: map[schedule.Kind]bool{}},
 	}
-	addToCore := func(at schedule.Role, kinds []schedule.Kind, visits []schedule.Visit) {
-		for _, v := range visits {
-			if i := slices.IndexFunc(kinds, func(k schedule.Kind) bool { return c.allows(k, v) }); i >= 0 && schedule.RoleOf(v.API)&at != 0 {
-				plan(&p.Core, kinds[i], v)
-			}
-		}
-	}
+	p.writes, p.reads = firstOccurrences(visits)
+	p.writes, p.extraExchanges = c.aimAtInput(p.writes, visits)
+	p.partial = c.partialWrites(visits)
+	p.firstPartial, _ = firstOccurrences(p.partial)
 
-	commit, effect := firstOvertaking(visits)
-	addToCore(schedule.Commits, []schedule.Kind{schedule.CrashAfter}, commit)
-	addToCore(schedule.Effects, []schedule.Kind{schedule.Stall}, effect)
-	crashes, rest := c.laterCrashes(nil, visits, commit)
-	p.Core, p.Repeats = append(p.Core, crashes...), rest
+	// A fault stays in the first tier that gets it, so the order of these calls matters.
+	p.planOvertaking()
+	p.planCore()
+	p.planRestartsAfterGaps()
+	p.planOptional()
+	p.planRemaining()
+	p.orderRemaining()
+	p.tiers.Obstacles = c.obstacles(visits)
+	return p.tiers
+}
+
+// planner is the state of one call of Options.Singles.
+type planner struct {
+	*Options
+	base *Baseline
+
+	visits         []schedule.Visit // the stable ones
+	writes, reads  []schedule.Visit // one visit of each step
+	extraExchanges []schedule.Visit // see aimAtInput
+	partial        []schedule.Visit // see partialWrites
+	firstPartial   []schedule.Visit // the first of those for each step
+
+	planned map[schedule.Fault]bool
+	tiers   Singles
+}
+
+// add puts a fault into a tier, unless it is already planned or has an equivalent.
+func (p *planner) add(tier *[]schedule.Schedule, k schedule.Kind, v schedule.Visit) {
+	f := schedule.Fault{Kind: k, Step: v.Step}
+	if p.planned[f] {
+		return
+	}
+	p.planned[f] = true
+	p.tiers.Applicable[k] = true
+	if p.hasEquivalent(k, v, p.base) {
+		p.tiers.Equivalent++
+	} else {
+		*tier = append(*tier, schedule.Schedule{f})
+	}
+}
+
+// addToCore adds the first allowed kind at each visit that has one of the roles.
+func (p *planner) addToCore(at schedule.Role, visits []schedule.Visit, kinds ...schedule.Kind) {
+	for _, v := range visits {
+		i := slices.IndexFunc(kinds, func(k schedule.Kind) bool { return p.allows(k, v) })
+		if i >= 0 && schedule.RoleOf(v.API)&at != 0 {
+			p.add(&p.tiers.Core, kinds[i], v)
+		}
+	}
+}
+
+// planOvertaking adds the faults at the commits that overtook an effect in the clean run.
+func (p *planner) planOvertaking() {
+	commit, effect := firstOvertaking(p.visits)
+	p.addToCore(schedule.Commits, commit, schedule.CrashAfter)
+	p.addToCore(schedule.Effects, effect, schedule.Stall)
+	urgent, others := p.laterCrashes(nil, p.visits, commit)
+	p.tiers.Core = append(p.tiers.Core, urgent...)
+	p.tiers.Repeats = append(p.tiers.Repeats, others...)
+}
+
+// planCore adds the classes, and the kinds that need other visits than the first of each step.
+func (p *planner) planCore() {
 	// Of concurrent effects, the first to arrive may be the last of its key, which nothing overtakes.
 	const concurrent = 4
-	early := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > concurrent || isRead(v) })
-	if c.OrderedCalls {
-		addToCore(schedule.Calls, []schedule.Kind{schedule.Stall}, early)
+	early := slices.DeleteFunc(p.upToOccurrence(concurrent), isRead)
+	if p.OrderedCalls {
+		p.addToCore(schedule.Calls, early, schedule.Stall)
 	}
-	if c.OrderedProduces {
-		addToCore(schedule.Produces, []schedule.Kind{schedule.Stall}, early)
+	if p.OrderedProduces {
+		p.addToCore(schedule.Produces, early, schedule.Stall)
 	}
-	writes, reads := firstOccurrences(visits)
-	writes, extraExchanges := c.aimAtInput(writes, visits)
-	for _, firsts := range [][]schedule.Visit{writes, reads} {
+	p.addClasses(p.writes)
+	p.addClasses(p.reads)
+	p.addToCore(schedule.Produces, p.firstPartial, schedule.RejectedPartition)
+	if p.Bubble {
+		p.addToCore(schedule.Effects, early, schedule.Stall)
+	}
+	if len(p.tiers.Core) == 0 { // the application or the filter has no side effect or commit
 		for _, cl := range classes {
-			if c.Bubble || !cl.inBubble {
-				addToCore(cl.at, cl.kinds, firsts)
-			}
-		}
-	}
-	partial := c.partialWrites(visits)
-	firstPartial, _ := firstOccurrences(partial)
-	addToCore(schedule.Produces, []schedule.Kind{schedule.RejectedPartition}, firstPartial)
-	if c.Bubble {
-		addToCore(schedule.Effects, []schedule.Kind{schedule.Stall}, early)
-	}
-	if len(p.Core) == 0 { // the application or the filter has no side effect or commit
-		for _, cl := range classes {
-			addToCore(schedule.AnyRole, cl.kinds, slices.Concat(writes, reads))
+			p.addToCore(schedule.AnyRole, slices.Concat(p.writes, p.reads), cl.kinds...)
 		}
 	}
 	// A client that fetches each partition by itself has no records to lose at its first fetch.
-	firstTwo := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > 2 })
-	addToCore(schedule.Fetches, []schedule.Kind{schedule.UnreadablePartition}, firstTwo)
-	addToCore(schedule.AnyRole, []schedule.Kind{schedule.TakePartitions}, c.firstInFlight(visits))
-	p.Obstacles = c.obstacles(visits)
+	p.addToCore(schedule.Fetches, p.upToOccurrence(2), schedule.UnreadablePartition)
+	p.addToCore(schedule.AnyRole, p.firstInFlight(p.visits), schedule.TakePartitions)
+}
 
-	first, all := c.afterGaps(visits, base)
+func (p *planner) addClasses(visits []schedule.Visit) {
+	for _, cl := range classes {
+		if p.Bubble || !cl.inBubble {
+			p.addToCore(cl.at, visits, cl.kinds...)
+		}
+	}
+}
+
+// upToOccurrence returns a new slice with the first n visits of each step.
+func (p *planner) upToOccurrence(n int) []schedule.Visit {
+	return slices.DeleteFunc(slices.Clone(p.visits), func(v schedule.Visit) bool { return v.Occurrence > n })
+}
+
+func (p *planner) planRestartsAfterGaps() {
+	first, all := p.afterGaps(p.visits, p.base)
 	for _, v := range first {
-		plan(&p.Core, schedule.RestartBefore, v)
+		p.add(&p.tiers.Core, schedule.RestartBefore, v)
 	}
 	for _, v := range all {
-		plan(&p.Repeats, schedule.RestartBefore, v)
+		p.add(&p.tiers.Repeats, schedule.RestartBefore, v)
 	}
+}
 
-	for _, v := range slices.Concat(writes, reads) {
-		if c.allows(schedule.HTTPError, v) || (v.HTTP && c.Command && c.hasDefaults()) {
-			plan(&p.Optional, schedule.HTTPError, v)
+func (p *planner) planOptional() {
+	for _, v := range slices.Concat(p.writes, p.reads) {
+		if p.allows(schedule.HTTPError, v) || (v.HTTP && p.Command && p.hasDefaults()) {
+			p.add(&p.tiers.Optional, schedule.HTTPError, v)
 		}
 	}
-	for _, v := range extraExchanges {
-		if c.allows(schedule.DropConnection, v) {
-			plan(&p.Optional, schedule.DropConnection, v)
+	for _, v := range p.extraExchanges {
+		if p.allows(schedule.DropConnection, v) {
+			p.add(&p.tiers.Optional, schedule.DropConnection, v)
 		}
 	}
-	for _, v := range firstPartial {
-		plan(&p.Optional, schedule.RejectedLastPartition, v)
+	for _, v := range p.firstPartial {
+		p.add(&p.tiers.Optional, schedule.RejectedLastPartition, v)
 	}
+}
+
+// planRemaining adds every allowed fault that is in no tier yet.
+func (p *planner) planRemaining() {
 	for _, spec := range schedule.Kinds {
-		candidates := visits
+		candidates := p.visits
 		if spec.Kind == schedule.RejectedPartition {
-			candidates = partial
+			candidates = p.partial
 		}
 		for _, v := range candidates {
 			switch {
-			case !c.allows(spec.Kind, v):
+			case !p.allows(spec.Kind, v):
 			case schedule.MovesData(v.API):
-				plan(&p.Repeats, spec.Kind, v)
+				p.add(&p.tiers.Repeats, spec.Kind, v)
 			default:
-				plan(&p.Setup, spec.Kind, v)
+				p.add(&p.tiers.Setup, spec.Kind, v)
 			}
 		}
 	}
-	if c.Seed != DefaultSeed { // so that searches with different seeds cover more if they are cut
-		rng := rand.New(rand.NewPCG(c.Seed, 1))
-		for _, tier := range [][]schedule.Schedule{p.Repeats, p.Setup} {
-			rng.Shuffle(len(tier), func(i, j int) { tier[i], tier[j] = tier[j], tier[i] })
-		}
-		return p
+}
+
+// orderRemaining sorts the repeats by rank. With a seed other than the default, it shuffles them and
+// the setup instead, so that searches with different seeds cover more if they are cut.
+func (p *planner) orderRemaining() {
+	if p.Seed == DefaultSeed {
+		slices.SortStableFunc(p.tiers.Repeats, func(a, b schedule.Schedule) int {
+			return cmp.Compare(rank(a[0]), rank(b[0]))
+		})
+		return
 	}
-	slices.SortStableFunc(p.Repeats, func(a, b schedule.Schedule) int {
-		return cmp.Compare(rank(a[0]), rank(b[0]))
-	})
-	return p
+	rng := rand.New(rand.NewPCG(p.Seed, 1))
+	for _, tier := range [][]schedule.Schedule{p.tiers.Repeats, p.tiers.Setup} {
+		rng.Shuffle(len(tier), func(i, j int) { tier[i], tier[j] = tier[j], tier[i] })
+	}
 }
 
 // rank puts the faults of the application's own logic at its first few steps ahead of the
