@@ -65,7 +65,7 @@ var layers = []layer{
 	// compiles the schema libraries and the HTTP API.
 	{"internal", "chart clusterspec containerhooks kfakehooks"},
 	{"internal", "page"},
-	{"internal/search", "guests promise schedule"},
+	{"internal/search", "decode guests promise schedule"},
 	{"internal/search", "plan report"},
 	{"internal/search", "capture"},
 	{"", "external/..."},

@@ -29,7 +29,7 @@ func (w *Watcher) collect(k *fakekafka.Cluster) {
 	names := ev.names(false)
 	for _, c := range ev.commits {
 		for _, o := range c.offsets {
-			names = append(names, o.topic)
+			names = append(names, o.Topic)
 		}
 	}
 	if w.clean != nil {
@@ -170,7 +170,7 @@ func (r *reader) reduce(topic string, full fakekafka.Record) record {
 		id = full.String()
 	}
 	reduced := record{
-		position: position{partition{topic, full.Partition}, full.Offset},
+		position: position{partition{Topic: topic, Index: full.Partition}, full.Offset},
 		id:       digestOf([]byte(id)), key: digestOf(full.Key), value: digestOf(full.Value), full: &full,
 	}
 	if full.Key != nil {

@@ -1,12 +1,10 @@
 package cause
 
 import (
-	"encoding/binary"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 )
 
 // This file explains a loss in a run whose only fault is an UnreadablePartition.
@@ -26,20 +24,15 @@ func (f fetch) holds(p position) bool {
 
 // fetched sees a Fetch response as the fault has left it.
 func (w *Watcher) fetched(c *fakekafka.Call) {
-	resp, ok := c.Response.(*kmsg.FetchResponse)
-	if !ok {
-		return
-	}
 	w.record(c.Process, func(by int) {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				f := fetch{partition: partition{t.Topic, p.Partition}, by: by, at: w.now, code: fakekafka.ErrorCode(p.ErrorCode)}
-				if len(p.RecordBatches) >= 8 { // a batch begins with its offset
-					f.from, f.to = int64(binary.BigEndian.Uint64(p.RecordBatches)), p.HighWatermark
-				}
-				if f.to > 0 || f.code != 0 {
-					w.fetches, w.events = append(w.fetches, f), w.events+1
-				}
+		for _, result := range decode.Fetches(c.Response) {
+			f := fetch{partition: result.Partition, by: by, at: w.now, code: fakekafka.ErrorCode(result.Code)}
+			if first, ok := result.FirstOffset(); ok {
+				f.from, f.to = first, result.HighWatermark
+			}
+			if f.to > 0 || f.code != 0 {
+				w.fetches = append(w.fetches, f)
+				w.events++
 			}
 		}
 	})

@@ -6,10 +6,10 @@
 package cause
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 )
 
 // Evidence is what happened in one run.
@@ -55,12 +55,8 @@ type effect struct {
 // doneBy reports whether the effect had taken place before a moment.
 func (e *effect) doneBy(m moment) bool { return e.applied && e.end < m }
 
-type partition struct {
-	topic string
-	index int32
-}
-
-func (p partition) String() string { return fmt.Sprintf("%s-%d", p.topic, p.index) }
+// partition is embedded under this name. The rules identify topics only by their names.
+type partition = decode.Partition
 
 // position is a record's place, or a committed offset.
 type position struct {

@@ -11,7 +11,7 @@ import (
 // This file relates side effects to the input records that caused them.
 
 func comparePositions(a, b position) int {
-	return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index), cmp.Compare(a.offset, b.offset))
+	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index), cmp.Compare(a.offset, b.offset))
 }
 
 // inputTopics returns the topics that the processes with a matching effect commit without faults.
@@ -23,7 +23,7 @@ func (x comparison) inputTopics(match func(*effect) bool) (names []string) {
 	for _, c := range x.clean.commits {
 		for _, o := range c.offsets {
 			if processes[x.clean.incarnations[c.by].process] {
-				names = append(names, o.topic)
+				names = append(names, o.Topic)
 			}
 		}
 	}
@@ -53,10 +53,10 @@ func (x comparison) groups(name string, external bool) map[string]string {
 	groups := map[string]string{}
 	for _, c := range filter(x.run.commits, func(c *commit) bool { return processes[x.run.incarnations[c.by].process] }) {
 		for _, o := range c.offsets {
-			if group, known := groups[o.topic]; !known {
-				groups[o.topic] = c.group
+			if group, known := groups[o.Topic]; !known {
+				groups[o.Topic] = c.group
 			} else if group != c.group {
-				groups[o.topic] = ""
+				groups[o.Topic] = ""
 			}
 		}
 	}
@@ -156,7 +156,7 @@ func (x comparison) topicWork(topic string) work {
 
 // concerns reports whether a commit passes over any input of the work.
 func (w work) concerns(c *commit) bool {
-	return slices.ContainsFunc(w.inputs, func(r record) bool { return c.covers(r.position) && c.group == w.groups[r.topic] })
+	return slices.ContainsFunc(w.inputs, func(r record) bool { return c.covers(r.position) && c.group == w.groups[r.Topic] })
 }
 
 // commits returns the commits that concern the work.
@@ -171,7 +171,7 @@ func (x comparison) due(w work, c *commit) (n int, known bool) {
 	committed := map[partition]int64{}
 	for _, earlier := range x.run.commits[:slices.Index(x.run.commits, c)+1] {
 		for _, o := range earlier.offsets {
-			if earlier.group == w.groups[o.topic] {
+			if earlier.group == w.groups[o.Topic] {
 				committed[o.partition] = o.offset
 			}
 		}

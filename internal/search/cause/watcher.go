@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -112,7 +113,8 @@ func (w *Watcher) full() bool { return w.events > maxEvents || w.bytes > maxByte
 
 func (w *Watcher) begin(by int, name string) *effect {
 	e := &effect{by: by, name: name, begin: w.now, end: never}
-	w.effects, w.events = append(w.effects, e), w.events+1
+	w.effects = append(w.effects, e)
+	w.events++
 	return e
 }
 
@@ -131,9 +133,11 @@ func (r watchedRun) ScopeEnding(prefix string) {
 func (r watchedRun) Started(p core.Process, c core.Controls) {
 	w := r.w
 	w.mu.Lock()
-	if w.events++; !w.full() {
+	w.events++
+	if !w.full() {
 		w.now++
-		w.indexes[p], w.starts = len(w.starts), append(w.starts, start{p.Name(), w.now, c.Crashed})
+		w.indexes[p] = len(w.starts)
+		w.starts = append(w.starts, start{p.Name(), w.now, c.Crashed})
 	}
 	w.mu.Unlock()
 	r.Run.Started(p, c)
@@ -167,18 +171,18 @@ func (w *Watcher) step(p core.Process, name string, fn func() error, inject func
 // arrived sees a request before any fault does.
 func (w *Watcher) arrived(c *fakekafka.Call) {
 	w.record(c.Process, func(by int) {
-		req, ok := c.Request.(*kmsg.ProduceRequest)
-		if !ok {
-			w.committing[c.ID], w.events = w.now, w.events+1
+		if c.API != fakekafka.Produce {
+			w.committing[c.ID] = w.now
+			w.events++
 			return
 		}
 		batches := map[partition]*effect{}
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				e := w.begin(by, t.Topic)
-				e.noAcks = req.Acks == 0
-				batches[partition{t.Topic, p.Partition}], w.batches[e], w.bytes = e, p.Records, w.bytes+len(p.Records)
-			}
+		for _, b := range decode.Batches(c.Request) {
+			e := w.begin(by, b.Topic)
+			e.noAcks = b.NoAcks
+			batches[b.Partition] = e
+			w.batches[e] = b.Records
+			w.bytes += len(b.Records)
 		}
 		if len(batches) > 0 {
 			w.producing[c.ID] = batches
@@ -204,32 +208,55 @@ func (w *Watcher) handled(c *fakekafka.Call) {
 			return
 		}
 		begin := w.committing[c.ID]
-		accept := func(accepted commit) {
-			if accepted.by, accepted.begin = by, begin; len(accepted.offsets) > 0 {
-				w.commits, w.events = append(w.commits, &accepted), w.events+len(accepted.offsets)
-			}
-		}
 		delete(w.committing, c.ID)
-		switch req := c.Request.(type) {
-		case *kmsg.OffsetCommitRequest:
-			accept(commit{group: req.Group, offsets: acceptedOffsets(req, c.Response)})
-		case *kmsg.TxnOffsetCommitRequest:
-			offsets := pendingOffsets(req, c.Response)
-			w.inTransaction[req.ProducerID] = withPending(w.inTransaction[req.ProducerID], req.Group, offsets)
-			w.events += len(offsets)
-		case *kmsg.EndTxnRequest:
-			if resp, ok := c.Response.(*kmsg.EndTxnResponse); ok && resp.ErrorCode == 0 {
-				if req.Commit {
-					for _, pending := range w.inTransaction[req.ProducerID] {
-						accept(pending)
-					}
-				} else {
-					w.aborts, w.events = append(w.aborts, abort{by, w.now}), w.events+1
-				}
-				delete(w.inTransaction, req.ProducerID)
-			}
+		if c.API == fakekafka.EndTxn {
+			w.transactionEnded(c, by, begin)
+		} else {
+			w.committed(c, by, begin)
 		}
 	})
+}
+
+// committed records the accepted offsets of an OffsetCommit. It keeps those of a TxnOffsetCommit
+// until their transaction ends.
+func (w *Watcher) committed(c *fakekafka.Call, by int, begin moment) {
+	req, _ := decode.CommitOf(c.Request)
+	var offsets []position
+	for _, o := range req.Accepted(c.Response) {
+		offsets = append(offsets, position{o.Partition, o.Offset})
+	}
+	if !req.Transactional {
+		w.accept(commit{by: by, group: req.Group, begin: begin, offsets: offsets})
+		return
+	}
+	w.inTransaction[req.ProducerID] = withPending(w.inTransaction[req.ProducerID], req.Group, offsets)
+	w.events += len(offsets)
+}
+
+// transactionEnded records the commits or the abort of an EndTxn that has succeeded.
+func (w *Watcher) transactionEnded(c *fakekafka.Call, by int, begin moment) {
+	if resp, ok := c.Response.(*kmsg.EndTxnResponse); !ok || resp.ErrorCode != 0 {
+		return
+	}
+	req := c.Request.(*kmsg.EndTxnRequest)
+	if req.Commit {
+		for _, pending := range w.inTransaction[req.ProducerID] {
+			pending.by, pending.begin = by, begin
+			w.accept(pending)
+		}
+	} else {
+		w.aborts = append(w.aborts, abort{by, w.now})
+		w.events++
+	}
+	delete(w.inTransaction, req.ProducerID)
+}
+
+// accept records a commit, unless it has no offsets.
+func (w *Watcher) accept(c commit) {
+	if len(c.offsets) > 0 {
+		w.commits = append(w.commits, &c)
+		w.events += len(c.offsets)
+	}
 }
 
 // withPending adds offsets to the commits of a transaction, which has one for each group.
@@ -248,49 +275,11 @@ func (w *Watcher) produced(c *fakekafka.Call) {
 	for _, e := range batches { // with acks=0, there is no response
 		e.end, e.applied, e.failed = w.now, true, false
 	}
-	if resp, ok := c.Response.(*kmsg.ProduceResponse); ok {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if e := batches[partition{t.Topic, p.Partition}]; e != nil && p.ErrorCode != 0 {
-					e.applied, e.failed, e.code = false, true, fakekafka.ErrorCode(p.ErrorCode)
-				}
-			}
+	for _, result := range decode.Writes(c.Response) {
+		if e := batches[result.Partition]; e != nil && result.Code != 0 {
+			e.applied, e.failed, e.code = false, true, fakekafka.ErrorCode(result.Code)
 		}
 	}
-}
-
-func acceptedOffsets(req *kmsg.OffsetCommitRequest, response kmsg.Response) (offsets []position) {
-	accepted := map[partition]bool{}
-	if resp, ok := response.(*kmsg.OffsetCommitResponse); ok {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				accepted[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
-			}
-		}
-	}
-	for _, t := range req.Topics {
-		for _, p := range t.Partitions {
-			offsets = append(offsets, position{partition{t.Topic, p.Partition}, p.Offset})
-		}
-	}
-	return slices.DeleteFunc(offsets, func(o position) bool { return !accepted[o.partition] })
-}
-
-func pendingOffsets(req *kmsg.TxnOffsetCommitRequest, response kmsg.Response) (offsets []position) {
-	accepted := map[partition]bool{}
-	if resp, ok := response.(*kmsg.TxnOffsetCommitResponse); ok {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				accepted[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
-			}
-		}
-	}
-	for _, t := range req.Topics {
-		for _, p := range t.Partitions {
-			offsets = append(offsets, position{partition{t.Topic, p.Partition}, p.Offset})
-		}
-	}
-	return slices.DeleteFunc(offsets, func(o position) bool { return !accepted[o.partition] })
 }
 
 // noteFailure keeps the state of the incarnations, because the end of a failed run crashes them.

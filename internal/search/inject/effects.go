@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -38,24 +39,16 @@ func (inc *incarnation) trackEffect(s *step) (overtaken schedule.Step) {
 func advances(k *fakekafka.Cluster, req kmsg.Request) bool {
 	switch req := req.(type) {
 	case *kmsg.OffsetCommitRequest:
-		g := k.Group(req.Group)
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				if committed, _ := g.Committed(t.Topic, p.Partition); p.Offset > max(committed, 0) {
-					return true
-				}
-			}
-		}
+		commit, _ := decode.CommitOf(req)
+		g := k.Group(commit.Group)
+		return slices.ContainsFunc(commit.Offsets, func(o decode.Position) bool {
+			committed, _ := g.Committed(o.Topic, o.Index)
+			return o.Offset > max(committed, 0)
+		})
 	case *kmsg.EndTxnRequest:
 		return req.Commit
 	case *kmsg.ShareAcknowledgeRequest:
 		return len(req.Topics) > 0
-	case *kmsg.ShareFetchRequest:
-		return slices.ContainsFunc(req.Topics, func(t kmsg.ShareFetchRequestTopic) bool {
-			return slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchRequestTopicPartition) bool {
-				return len(p.AcknowledgementBatches) > 0
-			})
-		})
 	}
-	return false
+	return len(decode.Acknowledgements(req)) > 0 // those of a ShareFetch
 }

@@ -1,12 +1,10 @@
 package inject
 
 import (
-	"encoding/binary"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -137,14 +135,10 @@ func (rec *recorder) overtakenVisits(fired schedule.Schedule) []schedule.Visit {
 }
 
 // recordsIn counts the records of a request. A client may batch its retries differently.
-func recordsIn(req *kmsg.ProduceRequest) (n int) {
-	const countAt, maxRecords = 57, 1 << 16 // in the header of a record batch
-	for _, t := range req.Topics {
-		for _, p := range t.Partitions {
-			if len(p.Records) >= countAt+4 {
-				n += int(min(binary.BigEndian.Uint32(p.Records[countAt:]), maxRecords))
-			}
-		}
+func recordsIn(batches []decode.Batch) (n int) {
+	const maxRecords = 1 << 16
+	for _, b := range batches {
+		n += int(min(b.RecordCount(), maxRecords))
 	}
 	return min(max(n, 1), maxRecords)
 }

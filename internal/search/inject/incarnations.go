@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -40,7 +41,7 @@ type incarnation struct {
 	movable       bool              // see schedule.Visit
 	immovable     []string
 	unfinished    []*step // its effects that are in progress, or failed and not yet repeated
-	received      map[partitionOf]bool
+	received      map[decode.Partition]bool
 	history       history
 	gaps          gapTimer
 }
@@ -50,7 +51,7 @@ func newIncarnation(p *fakekafka.Process, controls core.Controls) *incarnation {
 		Controls: controls, process: p, started: time.Now(), gaps: gapTimer{since: time.Now()},
 		begun: make(chan struct{}), committed: make(chan struct{}),
 		owned: map[string]string{}, joins: map[string]int{}, obstacles: map[string]string{},
-		received: map[partitionOf]bool{},
+		received: map[decode.Partition]bool{},
 	}
 }
 
@@ -92,10 +93,9 @@ func (inc *incarnation) noteStep(api fakekafka.API) {
 // noteRecords reports whether a response has more records of a partition that the incarnation has
 // read. The caller holds mu.
 func (inc *incarnation) noteRecords(resp kmsg.Response) (continues bool) {
-	if fetch, ok := resp.(*kmsg.FetchResponse); ok {
-		for p := range deliveredEnds(fetch) {
-			continues, inc.received[p] = continues || inc.received[p], true
-		}
+	for p := range deliveredEnds(resp) {
+		continues = continues || inc.received[p]
+		inc.received[p] = true
 	}
 	return continues
 }

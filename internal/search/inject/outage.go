@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -88,8 +89,8 @@ func (in *injector) reactToOutage(c *fakekafka.Call, cl *client) {
 	if o == nil {
 		return
 	}
-	commit, ok := c.Request.(*kmsg.OffsetCommitRequest)
-	partial := ok && in.leavesLag(commit)
+	commit, ok := decode.CommitOf(c.Request)
+	partial := ok && !commit.Transactional && in.leavesLag(commit)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if partial && !o.sawCommit {
@@ -99,19 +100,13 @@ func (in *injector) reactToOutage(c *fakekafka.Call, cl *client) {
 	}
 }
 
-func (in *injector) leavesLag(commit *kmsg.OffsetCommitRequest) bool {
-	type partition struct {
-		topic string
-		index int32
-	}
-	offsets := map[partition]int64{}
-	for _, t := range commit.Topics {
-		for _, p := range t.Partitions {
-			offsets[partition{t.Topic, p.Partition}] = p.Offset
-		}
+func (in *injector) leavesLag(commit decode.Commit) bool {
+	offsets := map[decode.Partition]int64{}
+	for _, o := range commit.Offsets {
+		offsets[o.Partition] = o.Offset
 	}
 	return slices.ContainsFunc(in.k.Group(commit.Group).LagByPartition(), func(l fakekafka.PartitionLag) bool {
-		return l.Lag > 0 && offsets[partition{l.Topic, l.Partition}] < l.EndOffset
+		return l.Lag > 0 && offsets[decode.Partition{Topic: l.Topic, Index: l.Partition}] < l.EndOffset
 	})
 }
 

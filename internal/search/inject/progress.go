@@ -1,30 +1,29 @@
 package inject
 
 import (
-	"cmp"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // progress counts the records that each process has committed, across its restarts. A record of a
 // consumer group counts once, even if commits move back and forth.
 type progress struct {
-	marks   map[partitionOf]int64 // the highest offset that any process has committed
-	records map[schedule.Step]int // by the step of the commit, without its occurrence
+	marks   map[groupPartition]int64 // the highest offset that any process has committed
+	records map[schedule.Step]int    // by the step of the commit, without its occurrence
 }
 
-type partitionOf struct {
-	group, topic string
-	index        int32
+type groupPartition struct {
+	group string
+	decode.Partition
 }
 
 // position is one partition of a commit. Before that commit, the group was at from.
 type position struct {
-	partitionOf
+	groupPartition
 	from, to int64
 }
 
@@ -37,57 +36,36 @@ type covered struct {
 }
 
 func (rec *recorder) coveredBy(k *fakekafka.Cluster, req kmsg.Request) (c covered) {
-	add := func(group, topic string, id [16]byte, index int32, offset int64) {
-		rec.mu.Lock()
-		topic = cmp.Or(topic, rec.namer.topics[id])
-		rec.mu.Unlock()
-		from, _, _ := core.Of(k).Backend.LogEnds(topic, index)
-		if committed, ok := k.Group(group).Committed(topic, index); ok {
-			from = committed
+	if commit, ok := decode.CommitOf(req); ok {
+		positions := rec.positionsOf(k, commit)
+		if commit.Transactional {
+			return covered{api: fakekafka.EndTxn, positions: positions}
 		}
-		c.positions = append(c.positions, position{partitionOf{group, topic, index}, max(from, 0), offset})
+		return covered{api: fakekafka.OffsetCommit, group: commit.Group, positions: positions}
 	}
-	acknowledge := func(first, last int64) {
+	if end, ok := req.(*kmsg.EndTxnRequest); ok && end.Commit {
+		return covered{api: fakekafka.EndTxn}
+	}
+	for _, r := range decode.Acknowledgements(req) {
 		c.api = fakekafka.ShareAcknowledge
-		c.acks += min(max(last-first+1, 0), maxProgress)
-	}
-	switch req := req.(type) {
-	case *kmsg.OffsetCommitRequest:
-		c.api, c.group = fakekafka.OffsetCommit, req.Group
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				add(req.Group, t.Topic, t.TopicID, p.Partition, p.Offset)
-			}
-		}
-	case *kmsg.TxnOffsetCommitRequest:
-		c.api = fakekafka.EndTxn
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				add(req.Group, t.Topic, t.TopicID, p.Partition, p.Offset)
-			}
-		}
-	case *kmsg.EndTxnRequest:
-		if req.Commit {
-			c.api = fakekafka.EndTxn
-		}
-	case *kmsg.ShareAcknowledgeRequest:
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				for _, b := range p.AcknowledgementBatches {
-					acknowledge(b.FirstOffset, b.LastOffset)
-				}
-			}
-		}
-	case *kmsg.ShareFetchRequest:
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				for _, b := range p.AcknowledgementBatches {
-					acknowledge(b.FirstOffset, b.LastOffset)
-				}
-			}
-		}
+		c.acks += min(max(r.Last-r.First+1, 0), maxProgress)
 	}
 	return c
+}
+
+// positionsOf returns the partitions of a commit that the broker has yet to handle.
+func (rec *recorder) positionsOf(k *fakekafka.Cluster, commit decode.Commit) (all []position) {
+	for _, o := range commit.Offsets {
+		rec.mu.Lock()
+		p := rec.namer.topics.resolve(o.Ref)
+		rec.mu.Unlock()
+		from, _, _ := core.Of(k).Backend.LogEnds(p.Topic, p.Index)
+		if committed, ok := k.Group(commit.Group).Committed(p.Topic, p.Index); ok {
+			from = committed
+		}
+		all = append(all, position{groupPartition{commit.Group, p}, max(from, 0), o.Offset})
+	}
+	return all
 }
 
 // maxProgress keeps the count within an int, whatever offsets a client commits.
@@ -98,9 +76,9 @@ func (p *progress) add(process string, c covered) schedule.Step {
 	step := schedule.Step{Process: process, API: c.api, Resource: c.group}
 	n := int64(p.records[step]) + c.acks
 	for _, at := range c.positions {
-		if from := max(at.from, p.marks[at.partitionOf]); at.to > from {
+		if from := max(at.from, p.marks[at.groupPartition]); at.to > from {
 			n += min(at.to-from, maxProgress)
-			p.marks[at.partitionOf] = at.to
+			p.marks[at.groupPartition] = at.to
 		}
 	}
 	p.records[step] = int(min(n, maxProgress))

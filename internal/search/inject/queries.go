@@ -1,13 +1,11 @@
 package inject
 
 import (
-	"encoding/binary"
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -80,26 +78,16 @@ func (rec *recorder) starting(within time.Duration) (n int) {
 func (rec *recorder) firstBatches(c *fakekafka.Call, topic string) map[int32]int64 {
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
-	is := func(name string, id [16]byte) bool {
-		return name == topic || name == "" && rec.namer.topics[id] == topic
-	}
+	inTopic := func(r decode.Ref) bool { return rec.namer.topics.resolve(r).Topic == topic }
 	offsets := map[int32]int64{}
-	switch resp := c.Response.(type) {
-	case *kmsg.ProduceResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if is(t.Topic, t.TopicID) && p.ErrorCode == 0 {
-					offsets[p.Partition] = p.BaseOffset
-				}
-			}
+	for _, w := range decode.Writes(c.Response) {
+		if w.Code == 0 && inTopic(w.Ref) {
+			offsets[w.Index] = w.BaseOffset
 		}
-	case *kmsg.FetchResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if is(t.Topic, t.TopicID) && len(p.RecordBatches) >= 8 {
-					offsets[p.Partition] = int64(binary.BigEndian.Uint64(p.RecordBatches))
-				}
-			}
+	}
+	for _, f := range decode.Fetches(c.Response) {
+		if first, ok := f.FirstOffset(); ok && inTopic(f.Ref) {
+			offsets[f.Index] = first
 		}
 	}
 	return offsets

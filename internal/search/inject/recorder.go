@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -34,9 +35,9 @@ func newRecorder(mu *sync.Mutex, clean plan.Baseline) *recorder {
 		incarnations: map[*fakekafka.Process]*incarnation{},
 		latest:       map[string]*incarnation{},
 		adapted:      map[string]bool{},
-		namer:        namer{topics: map[[16]byte]string{}, counts: map[schedule.Step]int{}},
+		namer:        namer{topics: topicNames{}, counts: map[schedule.Step]int{}},
 		calls:        newCalls(clean.Calls),
-		progress:     progress{marks: map[partitionOf]int64{}, records: map[schedule.Step]int{}},
+		progress:     progress{marks: map[groupPartition]int64{}, records: map[schedule.Step]int{}},
 		trace:        trace{start: time.Now()},
 	}
 }
@@ -88,8 +89,8 @@ func (rec *recorder) finish(inc *incarnation, s *step) {
 // lose the response. s is nil if the request is not a step. The caller holds mu.
 func (rec *recorder) noteResponse(c *fakekafka.Call, inc *incarnation, s *step, intact bool) {
 	rec.namer.learn(c, inc)
-	if req, ok := c.Request.(*kmsg.ProduceRequest); ok && intact {
-		inc.history.succeed(success{api: fakekafka.Produce, records: recordsIn(req)})
+	if c.API == fakekafka.Produce && intact {
+		inc.history.succeed(success{api: fakekafka.Produce, records: recordsIn(decode.Batches(c.Request))})
 	}
 	if s != nil {
 		rec.trace.annotate(s.line, responseDetail(c.Response, rec.namer.topics))

@@ -4,12 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -68,15 +67,7 @@ func (in *injector) rejectedInPart(call uint64) string {
 }
 
 // hasSeveralPartitions reports whether a request is a Produce that can fail in part.
-func hasSeveralPartitions(c *fakekafka.Call) bool {
-	n := 0
-	if req, ok := c.Request.(*kmsg.ProduceRequest); ok {
-		for _, t := range req.Topics {
-			n += len(t.Partitions)
-		}
-	}
-	return n > 1
-}
+func hasSeveralPartitions(c *fakekafka.Call) bool { return len(decode.Batches(c.Request)) > 1 }
 
 // rejectPermanently begins a permanent error of a Produce.
 func (in *injector) rejectPermanently(r *request) bool {

@@ -1,6 +1,7 @@
 package inject
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -9,13 +10,22 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // namer turns requests into steps.
 type namer struct {
-	topics map[[16]byte]string   // by topic ID
+	topics topicNames
 	counts map[schedule.Step]int // by step without its occurrence
+}
+
+// topicNames has the topics of the Metadata responses so far, by ID.
+type topicNames map[[16]byte]string
+
+// resolve returns a partition with the name of its topic, which is "" if the ID is unknown.
+func (n topicNames) resolve(r decode.Ref) decode.Partition {
+	return decode.Partition{Topic: cmp.Or(r.Topic, n[r.TopicID]), Index: r.Index}
 }
 
 // name counts a request and returns its steps, one per resource, or none if it is not a step.
@@ -44,36 +54,16 @@ func (n *namer) count(inc *incarnation, api fakekafka.API, resource string) sche
 }
 
 // topicsOf returns the topics of a request to a partition leader; ok is false for other requests.
-// For a fetch these are the topics that returned records.
+// For a fetch these are the topics that returned records. A topic may be listed more than once.
 func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
-	add := func(name string, id [16]byte) {
-		if name == "" {
-			name = n.topics[id]
-		}
-		topics = append(topics, name)
-	}
-	switch resp := c.Response.(type) {
-	case *kmsg.FetchResponse:
-		for _, t := range resp.Topics {
-			if slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 }) {
-				add(t.Topic, t.TopicID)
-			}
-		}
-	case *kmsg.ShareFetchResponse:
-		for _, t := range resp.Topics {
-			if slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchResponseTopicPartition) bool { return len(p.AcquiredRecords) > 0 }) {
-				add("", t.TopicID)
-			}
-		}
-	}
 	switch req := c.Request.(type) {
 	case *kmsg.ProduceRequest:
 		for _, t := range req.Topics {
-			add(t.Topic, t.TopicID)
+			topics = append(topics, cmp.Or(t.Topic, n.topics[t.TopicID]))
 		}
 	case *kmsg.ShareAcknowledgeRequest:
 		for _, t := range req.Topics {
-			add("", t.TopicID)
+			topics = append(topics, n.topics[t.TopicID])
 		}
 	case *kmsg.ListOffsetsRequest:
 		for _, t := range req.Topics {
@@ -84,6 +74,9 @@ func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
 			topics = append(topics, t.Topic)
 		}
 	default:
+		for _, r := range decode.Delivered(c.Response) {
+			topics = append(topics, n.topics.resolve(r).Topic)
+		}
 		return topics, schedule.IsFetch(c.API)
 	}
 	return topics, true

@@ -1,14 +1,11 @@
 package inject
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -118,116 +115,4 @@ func (t *trace) format() (text string, focus int) {
 // showInTrace leaves out lookups, which rarely explain a failure.
 func showInTrace(api fakekafka.API) bool {
 	return !schedule.IsLookup(api) && api != fakekafka.JoinGroup
-}
-
-// details collects what a request or response says about its partitions.
-type details struct {
-	topics map[[16]byte]string
-	parts  []string
-}
-
-func (d *details) add(topic string, id [16]byte, partition int32, format string, args ...any) {
-	d.parts = append(d.parts, fmt.Sprintf("%s-%d ", textfmt.Printable(cmp.Or(topic, d.topics[id])), partition)+fmt.Sprintf(format, args...))
-}
-
-func (d *details) addError(code int16) {
-	if code != 0 {
-		d.parts = append(d.parts, fakekafka.ErrorCode(code).String())
-	}
-}
-
-func (d *details) String() string {
-	if len(d.parts) == 0 {
-		return ""
-	}
-	slices.Sort(d.parts)
-	return ": " + textfmt.JoinFirst(slices.Compact(d.parts), 4)
-}
-
-func requestDetail(req kmsg.Request, topics map[[16]byte]string) string {
-	d := details{topics: topics}
-	switch req := req.(type) {
-	case *kmsg.OffsetCommitRequest:
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				d.add(t.Topic, t.TopicID, p.Partition, "to offset %d", p.Offset)
-			}
-		}
-	case *kmsg.TxnOffsetCommitRequest:
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				d.add(t.Topic, t.TopicID, p.Partition, "to offset %d", p.Offset)
-			}
-		}
-	case *kmsg.ShareAcknowledgeRequest:
-		for _, t := range req.Topics {
-			for _, p := range t.Partitions {
-				for _, b := range p.AcknowledgementBatches {
-					d.add("", t.TopicID, p.Partition, "offsets %d-%d", b.FirstOffset, b.LastOffset)
-				}
-			}
-		}
-	case *kmsg.EndTxnRequest:
-		if req.Commit {
-			return ": commit"
-		}
-		return ": abort"
-	}
-	return d.String()
-}
-
-func responseDetail(resp kmsg.Response, topics map[[16]byte]string) string {
-	d := details{topics: topics}
-	switch resp := resp.(type) {
-	case *kmsg.FetchResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if len(p.RecordBatches) > 0 {
-					d.add(t.Topic, t.TopicID, p.Partition, "(ends at %d)", p.HighWatermark)
-				}
-			}
-		}
-	case *kmsg.ShareFetchResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				for _, r := range p.AcquiredRecords {
-					d.add("", t.TopicID, p.Partition, "offsets %d-%d (delivery %d)", r.FirstOffset, r.LastOffset, r.DeliveryCount)
-				}
-			}
-		}
-	case *kmsg.ShareAcknowledgeResponse:
-		d.addError(resp.ErrorCode)
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				d.addError(p.ErrorCode)
-			}
-		}
-	case *kmsg.ProduceResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if d.addError(p.ErrorCode); p.ErrorCode == 0 {
-					d.add(t.Topic, t.TopicID, p.Partition, "written at offset %d", p.BaseOffset)
-				}
-			}
-		}
-	case *kmsg.OffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				d.addError(p.ErrorCode)
-			}
-		}
-	case *kmsg.TxnOffsetCommitResponse:
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				d.addError(p.ErrorCode)
-			}
-		}
-	case *kmsg.SyncGroupResponse:
-		d.addError(resp.ErrorCode)
-	case *kmsg.ConsumerGroupHeartbeatResponse:
-		d.addError(resp.ErrorCode)
-	case *kmsg.EndTxnResponse:
-		d.addError(resp.ErrorCode)
-	}
-	return d.String()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 )
 
 // makeUnreadable marks a Fetch for failOnePartition. The broker cannot see whether the application
@@ -49,19 +50,19 @@ func (in *injector) failOnePartition(c *fakekafka.Call) {
 	if len(withRecords) > 1 || !several {
 		candidates = withRecords
 	}
-	failed := slices.MaxFunc(candidates, func(a, b partitionOf) int {
-		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index))
+	failed := slices.MaxFunc(candidates, func(a, b decode.Partition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Index, b.Index))
 	})
-	setPartition(resp, failed.topic, failedPartition(failed.index, code))
+	setPartition(resp, failed.Topic, failedPartition(failed.Index, code))
 	in.failedPolls.add(cl, resp)
-	in.rec.trace.add(c.Process.Name(), fmt.Sprintf("received %s for %s-%d", code, failed.topic, failed.index), false)
+	in.rec.trace.add(c.Process.Name(), fmt.Sprintf("received %s for %s-%d", code, failed.Topic, failed.Index), false)
 }
 
 // failedPolls tracks whether the test could notice a discarded poll. A worker that commits only what it
 // has handled loses those records only if later ones follow in their partition.
 type failedPolls struct {
 	client   *client
-	ends     map[partitionOf]int64 // the high watermarks of the partitions that came with the error
+	ends     map[decode.Partition]int64 // the high watermarks of the partitions that came with the error
 	followed bool
 }
 
@@ -78,33 +79,29 @@ func (f *failedPolls) noteFetch(cl *client, resp *kmsg.FetchResponse) {
 	}
 }
 
-// deliveredEnds returns the high watermarks of the partitions with records.
-func deliveredEnds(resp *kmsg.FetchResponse) map[partitionOf]int64 {
-	ends := map[partitionOf]int64{}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			if len(p.RecordBatches) > 0 {
-				ends[partitionOf{topic: t.Topic, index: p.Partition}] = p.HighWatermark
-			}
+// deliveredEnds returns the high watermarks of the partitions for which a Fetch response has records.
+func deliveredEnds(resp kmsg.Response) map[decode.Partition]int64 {
+	ends := map[decode.Partition]int64{}
+	for _, f := range decode.Fetches(resp) {
+		if f.HasRecords() {
+			ends[f.Partition] = f.HighWatermark
 		}
 	}
 	return ends
 }
 
 // fetchedPartitions returns the partitions of a Fetch, with those that an incremental response omits.
-func (in *injector) fetchedPartitions(broker int, resp *kmsg.FetchResponse) (empty, withRecords []partitionOf) {
-	hasRecords := map[partitionOf]bool{}
+func (in *injector) fetchedPartitions(broker int, resp *kmsg.FetchResponse) (empty, withRecords []decode.Partition) {
+	hasRecords := map[decode.Partition]bool{}
 	for _, session := range in.k.FetchSessions().List() {
 		if int(session.Broker) == broker && session.ID == resp.SessionID {
 			for _, p := range session.Partitions {
-				hasRecords[partitionOf{topic: p.Topic, index: p.Partition.Partition}] = false
+				hasRecords[decode.Partition{Topic: p.Topic, Index: p.Partition.Partition}] = false
 			}
 		}
 	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			hasRecords[partitionOf{topic: t.Topic, index: p.Partition}] = len(p.RecordBatches) > 0
-		}
+	for _, f := range decode.Fetches(resp) {
+		hasRecords[f.Partition] = f.HasRecords()
 	}
 	for p, has := range hasRecords {
 		if has {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 )
 
 // traffic follows how the processes of a run consume.
@@ -21,18 +22,11 @@ type traffic struct {
 // incarnations do not count, because some workers choose a new group ID at each start.
 type consumer struct {
 	process  *fakekafka.Process
-	groups   map[string]bool     // true if it has joined, false if it has only committed
-	offsets  map[partition]int64 // of its latest fetch
-	from     int64               // the sum of the offsets at which it began to fetch
-	shares   bool                // it uses a share group, whose fetches have no offsets
-	received bool                // a fetch has returned records
-}
-
-// partition has the name or the ID of its topic, as a fetch does.
-type partition struct {
-	topic string
-	id    [16]byte
-	index int32
+	groups   map[string]bool      // true if it has joined, false if it has only committed
+	offsets  map[decode.Ref]int64 // of its latest fetch, by decode.Ref.AsSent
+	from     int64                // the sum of the offsets at which it began to fetch
+	shares   bool                 // it uses a share group, whose fetches have no offsets
+	received bool                 // a fetch has returned records
 }
 
 func (t *traffic) watch(k *fakekafka.Cluster) {
@@ -43,8 +37,8 @@ func (t *traffic) watch(k *fakekafka.Cluster) {
 
 func (t *traffic) request(call *fakekafka.Call) {
 	group, joins := groupOf(call.Request)
-	fetch, _ := call.Request.(*kmsg.FetchRequest)
-	if call.Process == nil || group == "" && fetch == nil {
+	isFetch := call.API == fakekafka.Fetch
+	if call.Process == nil || (group == "" && !isFetch) {
 		return
 	}
 	t.mu.Lock()
@@ -53,12 +47,12 @@ func (t *traffic) request(call *fakekafka.Call) {
 	switch {
 	// An application that takes the name of one that has ended counts its incarnations from 1 again.
 	case c == nil || c.process.Incarnation() < call.Process.Incarnation() || ended(c.process) && !ended(call.Process):
-		next := &consumer{process: call.Process, groups: map[string]bool{}, offsets: map[partition]int64{}}
+		next := &consumer{process: call.Process, groups: map[string]bool{}, offsets: map[decode.Ref]int64{}}
 		c, t.consumers[call.Process.Name()] = next, next
 	case c.process != call.Process:
 		return
 	}
-	if fetch == nil {
+	if !isFetch {
 		if joined, known := c.groups[group]; !known || joins && !joined {
 			c.groups[group] = joins
 			t.events++
@@ -66,47 +60,27 @@ func (t *traffic) request(call *fakekafka.Call) {
 		c.shares = c.shares || call.API == fakekafka.ShareGroupHeartbeat
 		return
 	}
-	for _, topic := range fetch.Topics {
-		name := partition{topic: topic.Topic}
-		if topic.TopicID != [16]byte{} {
-			name = partition{id: topic.TopicID}
+	for _, p := range decode.FetchPositions(call.Request) {
+		if _, known := c.offsets[p.AsSent()]; !known {
+			c.from += p.Offset
 		}
-		for _, p := range topic.Partitions {
-			name.index = p.Partition
-			if _, known := c.offsets[name]; !known {
-				c.from += p.FetchOffset
-			}
-			c.offsets[name] = p.FetchOffset
-		}
+		c.offsets[p.AsSent()] = p.Offset
 	}
 }
 
 func ended(p *fakekafka.Process) bool { return p.Context().Err() != nil }
 
 func (t *traffic) response(call *fakekafka.Call) {
-	if call.Process == nil || !hasRecords(call.Response) && call.API != fakekafka.SyncGroup {
+	hasRecords := len(decode.Delivered(call.Response)) > 0
+	if call.Process == nil || (!hasRecords && call.API != fakekafka.SyncGroup) {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.events++
-	if c := t.consumers[call.Process.Name()]; c != nil && c.process == call.Process && call.API != fakekafka.SyncGroup {
+	if c := t.consumers[call.Process.Name()]; c != nil && c.process == call.Process && hasRecords {
 		c.received = true
 	}
-}
-
-func hasRecords(resp kmsg.Response) bool {
-	switch resp := resp.(type) {
-	case *kmsg.FetchResponse:
-		return slices.ContainsFunc(resp.Topics, func(t kmsg.FetchResponseTopic) bool {
-			return slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 })
-		})
-	case *kmsg.ShareFetchResponse:
-		return slices.ContainsFunc(resp.Topics, func(t kmsg.ShareFetchResponseTopic) bool {
-			return slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchResponseTopicPartition) bool { return len(p.AcquiredRecords) > 0 })
-		})
-	}
-	return false
 }
 
 // groupOf returns the group that a request joins as a consumer, or commits to. A group of another
@@ -160,7 +134,10 @@ func (t *traffic) reached(current []*fakekafka.Process, topic fakekafka.TopicInf
 	defer t.mu.Unlock()
 	return slices.ContainsFunc(current, func(p *fakekafka.Process) bool {
 		c := t.consumers[p.Name()]
-		return c != nil && c.process == p &&
-			(c.shares || max(c.offsets[partition{topic: topic.Name, index: index}], c.offsets[partition{id: topic.ID, index: index}]) >= offset)
+		if c == nil || c.process != p {
+			return false
+		}
+		asked := max(c.offsets[decode.ByName(topic.Name, index)], c.offsets[decode.ByID(topic.ID, index)])
+		return c.shares || asked >= offset
 	})
 }

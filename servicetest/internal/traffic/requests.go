@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -81,40 +82,20 @@ func (r *Requests) fetched(c *fakekafka.Call) {
 	req, now := c.Request.(*kmsg.FetchRequest), r.k.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, t := range req.Topics {
-		if t.Topic != r.contract.In {
-			continue
-		}
+	if slices.ContainsFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool { return t.Topic == r.contract.In }) {
 		r.settings.MinBytes, r.settings.MaxWait = int(req.MinBytes), time.Duration(req.MaxWaitMillis)*time.Millisecond
 		r.settings.AsksForCommitted = req.IsolationLevel == 1
-		for _, p := range t.Partitions {
-			r.positions[reader{c.Client, p.Partition}] = p.FetchOffset
+	}
+	for _, p := range decode.FetchPositions(req) {
+		if p.Topic == r.contract.In {
+			r.positions[reader{c.Client, p.Index}] = p.Offset
 		}
 	}
-	resp, ok := c.Response.(*kmsg.FetchResponse)
-	if !ok {
-		return
-	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			if last, ok := lastOffset(p.RecordBatches); ok && t.Topic == r.contract.In && len(r.fetches) < maxFetches {
-				first := r.positions[reader{c.Client, p.Partition}]
-				r.fetches = append(r.fetches, report.Fetch{At: now, By: c.Client, Partition: p.Partition, First: first, Last: last})
-			}
+	for _, f := range decode.Fetches(c.Response) {
+		if last, ok := f.LastOffset(); ok && f.Topic == r.contract.In && len(r.fetches) < maxFetches {
+			first := r.positions[reader{c.Client, f.Index}]
+			r.fetches = append(r.fetches, report.Fetch{At: now, By: c.Client, Partition: f.Index, First: first, Last: last})
 		}
-	}
-}
-
-// lastOffset returns the last offset in the complete batches of a response, if there are any.
-func lastOffset(batches []byte) (last int64, ok bool) {
-	const beforeLength = 12 // the bytes of a batch that its length omits
-	for {
-		var b kmsg.RecordBatch
-		if b.ReadFrom(batches) != nil || b.Length < 0 || int(b.Length) > len(batches)-beforeLength {
-			return last, ok
-		}
-		last, ok = b.FirstOffset+int64(b.LastOffsetDelta), true
-		batches = batches[beforeLength+b.Length:]
 	}
 }
 
@@ -131,15 +112,9 @@ func (r *Requests) produced(c *fakekafka.Call) {
 			r.settings.WeakTopic, r.settings.WeakAcks = t.Topic, req.Acks
 		}
 	}
-	resp, ok := c.Response.(*kmsg.ProduceResponse)
-	if !ok {
-		return
-	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			if t.Topic == r.contract.Out && p.ErrorCode == 0 {
-				r.writers[verdict.Place{Partition: p.Partition, Offset: p.BaseOffset}] = c.Client
-			}
+	for _, w := range decode.Writes(c.Response) {
+		if w.Topic == r.contract.Out && w.Code == 0 {
+			r.writers[verdict.Place{Partition: w.Index, Offset: w.BaseOffset}] = c.Client
 		}
 	}
 }

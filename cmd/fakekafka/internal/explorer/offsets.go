@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
 )
 
 // startAtInput makes every group start at the first record of a partition for which it has no
@@ -16,7 +17,7 @@ import (
 // changes the responses and commits nothing. With Config.OffsetReset, it changes only those to the
 // first incarnation of each worker.
 func (r *run) startAtInput() {
-	k, given := r.k, &givenStarts{byProcess: map[*fakekafka.Process]map[fetchedAs]usedBy{}}
+	k, given := r.k, &givenStarts{byProcess: map[*fakekafka.Process]map[decode.Ref]usedBy{}}
 	k.On(fakekafka.OffsetFetch).Optional().Rewrite(func(c *fakekafka.Call) {
 		resp, ok := c.Response.(*kmsg.OffsetFetchResponse)
 		if !ok || c.Process == nil || r.OffsetReset && !startedWithRun(c.Process) {
@@ -69,14 +70,7 @@ func startedWithRun(p *fakekafka.Process) bool {
 // would otherwise pass without handling that case.
 type givenStarts struct {
 	mu        sync.Mutex
-	byProcess map[*fakekafka.Process]map[fetchedAs]usedBy
-}
-
-// fetchedAs is a partition with the name or the ID of its topic, as a fetch has it.
-type fetchedAs struct {
-	topic     string
-	id        [16]byte
-	partition int32
+	byProcess map[*fakekafka.Process]map[decode.Ref]usedBy // each start is listed by name and by ID
 }
 
 // usedBy reports for each group that was given a start whether a fetch has followed.
@@ -87,12 +81,12 @@ func (g *givenStarts) give(p *fakekafka.Process, group string, topic fakekafka.T
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.byProcess[p] == nil {
-		g.byProcess[p] = map[fetchedAs]usedBy{}
+		g.byProcess[p] = map[decode.Ref]usedBy{}
 	}
-	starts, byName := g.byProcess[p], fetchedAs{topic: topic.Name, partition: partition}
+	starts, byName := g.byProcess[p], decode.ByName(topic.Name, partition)
 	if starts[byName] == nil {
 		starts[byName] = usedBy{}
-		starts[fetchedAs{id: topic.ID, partition: partition}] = starts[byName]
+		starts[decode.ByID(topic.ID, partition)] = starts[byName]
 	}
 	if starts[byName][group] {
 		return false
@@ -104,17 +98,10 @@ func (g *givenStarts) give(p *fakekafka.Process, group string, topic fakekafka.T
 func (g *givenStarts) noteFetch(c *fakekafka.Call) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for _, t := range c.Request.(*kmsg.FetchRequest).Topics {
-		key := fetchedAs{id: t.TopicID}
-		if t.TopicID == [16]byte{} {
-			key.topic = t.Topic
-		}
-		for _, p := range t.Partitions {
-			key.partition = p.Partition
-			used := g.byProcess[c.Process][key]
-			for group := range used {
-				used[group] = true
-			}
+	for _, p := range decode.FetchPositions(c.Request) {
+		used := g.byProcess[c.Process][p.AsSent()]
+		for group := range used {
+			used[group] = true
 		}
 	}
 }
