@@ -111,11 +111,14 @@ func (s *search) execute(c *settings, a attempt) result {
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{
 		TB: c.TB, Name: c.Name, Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
-		Begin:    []func(*inject.Run){(*inject.Run).MarkLog, watcher.Begin, res.judged.Begin},
+		Begin:    []func(*inject.Run){(*inject.Run).MarkLog, res.judged.Begin},
 		Schedule: faults.Faults(), Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, ProcessWide: c.processWide,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout + a.checkPosition, Recovery: c.recovery,
 		ChecksMembers: slices.Contains(c.Faults, schedule.TakePartitions),
+	}
+	if s.clean != nil || len(run.Schedule) == 0 { // otherwise there is nothing to compare the run with
+		run.Watcher = watcher
 	}
 	if c.Harness.TestOf != nil {
 		run.Test = c.Harness.TestOf(faults)

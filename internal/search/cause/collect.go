@@ -50,9 +50,9 @@ func (w *Watcher) collect(k *fakekafka.Cluster) {
 	w.evidence = ev
 }
 
-// saveTopics keeps the records of a scope for collect. It does so even if the run has not failed,
+// ScopeEnding keeps the records of a scope for collect. It does so even if the run has not failed,
 // because a later cleanup can still fail it.
-func (w *Watcher) saveTopics(k *fakekafka.Cluster, prefix string) {
+func (w *Watcher) ScopeEnding(k *fakekafka.Cluster, prefix string) {
 	for _, t := range k.Topics() {
 		if strings.HasPrefix(t.Name, prefix) {
 			records := w.recordsOf(k, t.Name)

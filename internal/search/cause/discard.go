@@ -22,8 +22,8 @@ func (f fetch) holds(p position) bool {
 	return p.partition == f.partition && f.from <= p.offset && p.offset < f.to
 }
 
-// fetched sees a Fetch response as the fault has left it.
-func (w *Watcher) fetched(c *fakekafka.Call) {
+// Fetched records a Fetch response as the fault has left it.
+func (w *Watcher) Fetched(c *fakekafka.Call) {
 	w.record(c.Process, func(by int) {
 		for _, result := range decode.Fetches(c.Response) {
 			f := fetch{partition: result.Partition, by: by, at: w.now, code: fakekafka.ErrorCode(result.Code)}

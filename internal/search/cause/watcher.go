@@ -11,8 +11,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
-	"github.com/fakekafka/fakekafka/internal/search/inject"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // A run that exceeds one of these limits leaves no evidence.
@@ -24,8 +22,9 @@ const (
 	maxNames   = 100      // of external steps and output topics
 )
 
-// Watcher records one run. Its hooks never block while they hold mu, because that would stop the
-// time of a bubble. It decodes nothing unless the run fails, is the reference or has a scope.
+// Watcher records one run, and implements inject.Watcher. Its methods never block while they hold mu,
+// because that would stop the time of a bubble. It decodes no record unless the run fails, is the
+// reference or has a scope.
 type Watcher struct {
 	ids   map[string]string // by topic: what identifies a record, as in Promise.ID
 	clean *Evidence         // nil if this run is to be the reference
@@ -65,31 +64,11 @@ func NewWatcher(ids map[string]string, clean *Evidence) *Watcher {
 	}
 }
 
-// Begin starts to record. No process may have started yet.
-func (w *Watcher) Begin(in *inject.Run) {
-	if w.clean == nil && len(in.Schedule) > 0 { // there is nothing to compare the run with
-		return
+// Ended collects the evidence of a run that has failed or is the reference.
+func (w *Watcher) Ended(k *fakekafka.Cluster, failed bool) {
+	if failed || w.clean == nil {
+		w.collect(k)
 	}
-	k := in.Cluster()
-	c := core.Of(k)
-	c.Options.Search = watchedRun{c.Options.Search, w, k}
-	c.Embedded().Faults.AddAhead(func() {
-		for _, api := range []fakekafka.API{fakekafka.Produce, fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit, fakekafka.EndTxn} {
-			k.On(api).Optional().Before(w.arrived)
-			k.On(api).Optional().Observe(w.handled)
-		}
-	})
-	k.On(fakekafka.Produce).Optional().Before(w.released)
-	if in.Schedule.HasKind(schedule.UnreadablePartition) {
-		k.On(fakekafka.Fetch).Optional().Observe(w.fetched)
-	}
-	in.OnDisconnect(w.released) // the client may react before the hooks go on
-	in.OnFailure(w.noteFailure)
-	in.OnEnd(func(failed bool) {
-		if failed || w.clean == nil {
-			w.collect(k)
-		}
-	})
 }
 
 // Evidence returns nil if the run has not ended, or has left no evidence.
@@ -118,37 +97,20 @@ func (w *Watcher) begin(by int, name string) *effect {
 	return e
 }
 
-// watchedRun passes the calls of a cluster on to its run.
-type watchedRun struct {
-	core.Run
-	w *Watcher
-	k *fakekafka.Cluster
-}
-
-func (r watchedRun) ScopeEnding(prefix string) {
-	r.w.saveTopics(r.k, prefix)
-	r.Run.ScopeEnding(prefix)
-}
-
-func (r watchedRun) Started(p core.Process, c core.Controls) {
-	w := r.w
+// Started records the start of an incarnation.
+func (w *Watcher) Started(p core.Process, c core.Controls) {
 	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.events++
 	if !w.full() {
 		w.now++
 		w.indexes[p] = len(w.starts)
 		w.starts = append(w.starts, start{p.Name(), w.now, c.Crashed})
 	}
-	w.mu.Unlock()
-	r.Run.Started(p, c)
 }
 
-func (r watchedRun) Step(p core.Process, name string, call core.Call, fn func() error) error {
-	return r.w.step(p, name, fn, func(fn func() error) error { return r.Run.Step(p, name, call, fn) })
-}
-
-// step records an external step. inject runs fn, unless a fault prevents that.
-func (w *Watcher) step(p core.Process, name string, fn func() error, inject func(func() error) error) error {
+// Step records an external step. inject runs fn, unless a fault prevents that.
+func (w *Watcher) Step(p core.Process, name string, fn func() error, inject func(func() error) error) error {
 	var e *effect
 	if !strings.HasPrefix(name, schemas.StepPrefix) { // a request to the registry is no side effect
 		w.record(p, func(by int) {
@@ -168,8 +130,20 @@ func (w *Watcher) step(p core.Process, name string, fn func() error, inject func
 	return err
 }
 
-// arrived sees a request before any fault does.
-func (w *Watcher) arrived(c *fakekafka.Call) {
+// writesOrCommits reports whether the watcher records the requests of an API.
+func writesOrCommits(api fakekafka.API) bool {
+	switch api {
+	case fakekafka.Produce, fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit, fakekafka.EndTxn:
+		return true
+	}
+	return false
+}
+
+// Arrived records the beginning of a write or a commit.
+func (w *Watcher) Arrived(c *fakekafka.Call) {
+	if !writesOrCommits(c.API) {
+		return
+	}
 	w.record(c.Process, func(by int) {
 		if c.API != fakekafka.Produce {
 			w.committing[c.ID] = w.now
@@ -190,9 +164,9 @@ func (w *Watcher) arrived(c *fakekafka.Call) {
 	})
 }
 
-// released sees a Produce that no fault holds any more. If handled does not follow, its connection
-// was closed.
-func (w *Watcher) released(c *fakekafka.Call) {
+// Released marks the batches of a Produce as failed. Handled corrects that, unless the request's
+// connection was closed.
+func (w *Watcher) Released(c *fakekafka.Call) {
 	w.record(c.Process, func(int) {
 		for _, e := range w.producing[c.ID] {
 			e.end, e.failed = min(e.end, w.now), true
@@ -200,8 +174,11 @@ func (w *Watcher) released(c *fakekafka.Call) {
 	})
 }
 
-// handled sees a response before any fault does.
-func (w *Watcher) handled(c *fakekafka.Call) {
+// Handled records the outcome of a write or a commit.
+func (w *Watcher) Handled(c *fakekafka.Call) {
+	if !writesOrCommits(c.API) {
+		return
+	}
 	w.record(c.Process, func(by int) {
 		if c.API == fakekafka.Produce {
 			w.produced(c)
@@ -282,8 +259,8 @@ func (w *Watcher) produced(c *fakekafka.Call) {
 	}
 }
 
-// noteFailure keeps the state of the incarnations, because the end of a failed run crashes them.
-func (w *Watcher) noteFailure() {
+// Failed keeps the state of the incarnations, because the end of a failed run crashes them.
+func (w *Watcher) Failed() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.now++

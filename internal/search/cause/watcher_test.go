@@ -16,7 +16,7 @@ func TestEndlessRunLeavesNoEvidence(t *testing.T) {
 	calls := 0
 	poll := func(n int) {
 		for range n {
-			_ = w.step(p, "poll", func() error { calls++; return nil }, func(fn func() error) error { return fn() })
+			_ = w.Step(p, "poll", func() error { calls++; return nil }, func(fn func() error) error { return fn() })
 		}
 	}
 	poll(maxEvents)

@@ -26,6 +26,8 @@ type Config struct {
 	Begin []func(*Run)
 	// Finish is called when Test has returned without a failure.
 	Finish func(*Run)
+	// Watcher, if not nil, receives the events of the run.
+	Watcher Watcher
 
 	// ProcessWide is called before t.Setenv or t.Chdir, with that name. An error stops the run.
 	ProcessWide func(method string) error

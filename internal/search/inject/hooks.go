@@ -42,12 +42,24 @@ func (h hooks) HidesGuests(group string) bool {
 
 func (h hooks) CalledByTest() bool { return !h.r.returned.Load() && capture.OnTestGoroutine() }
 
-func (h hooks) ScopeEnding(string) { h.r.saveChart() }
+func (h hooks) ScopeEnding(prefix string) {
+	if w := h.r.Watcher; w != nil {
+		w.ScopeEnding(h.r.k, prefix)
+	}
+	h.r.saveChart()
+}
 
 func (h hooks) Started(p core.Process, controls core.Controls) {
+	if w := h.r.Watcher; w != nil {
+		w.Started(p, controls)
+	}
 	h.r.faults.started(p.(*fakekafka.Process), controls)
 }
 
 func (h hooks) Step(p core.Process, name string, call core.Call, fn func() error) error {
-	return h.r.faults.runCall(p.(*fakekafka.Process), name, call, fn)
+	inject := func(fn func() error) error { return h.r.faults.runCall(p.(*fakekafka.Process), name, call, fn) }
+	if w := h.r.Watcher; w != nil {
+		return w.Step(p, name, fn, inject)
+	}
+	return inject(fn)
 }

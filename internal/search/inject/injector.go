@@ -26,8 +26,7 @@ type injector struct {
 	anyInstance bool
 	bubble      bool
 	hidesGuests bool
-
-	onDisconnect func(*fakekafka.Call) // may be nil
+	watcher     Watcher // may be nil
 
 	mu            *sync.Mutex // see Run.mu; it guards the fields below
 	clients       map[*fakekafka.Process]*client
@@ -56,6 +55,7 @@ func newInjector(p *Config, rec *recorder, t *capture.T, clock *waitClock) *inje
 		rec: rec, t: t, clock: clock, mu: rec.mu,
 		limits: p.Limits, baseline: p.Baseline, brokers: p.Brokers, anyInstance: p.AnyInstance, bubble: p.Bubble,
 		hidesGuests: !p.ChecksMembers,
+		watcher:     p.Watcher,
 		clients:     map[*fakekafka.Process]*client{},
 		requests:    map[uint64]*request{},
 		rejected:    map[uint64]fakekafka.ErrorCode{},
@@ -83,6 +83,14 @@ func (in *injector) attach(k *fakekafka.Cluster, faults schedule.Schedule) {
 		default:
 			k.On(api).Optional().When(func(c *fakekafka.Call) bool { return in.rejection(c) == code }).Fail(code)
 		}
+	}
+	if in.watcher == nil {
+		return
+	}
+	// Rules apply in the order of their creation, so these two see what the faults have left.
+	k.On(fakekafka.Produce).Optional().Before(in.watcher.Released)
+	if faults.HasKind(schedule.UnreadablePartition) {
+		k.On(fakekafka.Fetch).Optional().Observe(in.watcher.Fetched)
 	}
 }
 

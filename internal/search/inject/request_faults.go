@@ -14,8 +14,8 @@ func (in *injector) disconnect(r *request) bool {
 	if r.call == nil {
 		return true
 	}
-	if in.onDisconnect != nil {
-		in.onDisconnect(r.call)
+	if in.watcher != nil { // the client may react before the remaining hooks run
+		in.watcher.Released(r.call)
 	}
 	r.call.Disconnect()
 	return true

@@ -17,6 +17,9 @@ type request struct {
 
 // before is called before the broker handles a request.
 func (in *injector) before(c *fakekafka.Call) {
+	if in.watcher != nil {
+		in.watcher.Arrived(c)
+	}
 	cl := in.clientOf(c.Process)
 	if cl == nil {
 		return
@@ -54,6 +57,9 @@ func (in *injector) before(c *fakekafka.Call) {
 
 // after is called before the broker sends a response.
 func (in *injector) after(c *fakekafka.Call) {
+	if in.watcher != nil {
+		in.watcher.Handled(c)
+	}
 	cl := in.clientOf(c.Process)
 	if cl == nil {
 		return

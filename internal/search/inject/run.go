@@ -60,6 +60,7 @@ func (r *Run) run() {
 		r.k = k
 		r.faults.attach(k, r.Schedule)
 		t.Cleanup(r.saveChart)
+		r.watchOutcome()
 		for _, begin := range r.Begin {
 			begin(r)
 		}
