@@ -38,7 +38,7 @@ func (s *search) delay() time.Duration {
 	s.mu.Unlock()
 	starting := 0
 	for _, in := range live {
-		starting += in.Starting(slowest * s.baseline.Startup)
+		starting += in.BeforeFirstStep(slowest * s.baseline.Startup)
 	}
 	if starting >= runtime.GOMAXPROCS(0) {
 		return recheck

@@ -89,9 +89,9 @@ func (r *Run) NoteTimeout(stalled bool) {
 // Mark returns a function that removes the steps that follow this call from the result.
 func (r *Run) Mark() (forget func()) { return r.rec.mark() }
 
-// Starting returns how many processes have started within some time and have yet to make a step. It
-// must not be called for a run in a bubble.
-func (r *Run) Starting(within time.Duration) int { return r.rec.starting(within) }
+// BeforeFirstStep returns how many processes have started within some time and have yet to make a
+// step. It must not be called for a run in a bubble.
+func (r *Run) BeforeFirstStep(within time.Duration) int { return r.rec.beforeFirstStep(within) }
 
 // MarkLog makes the run's log show where the faults and restarts of its timeline happened.
 func (r *Run) MarkLog() {

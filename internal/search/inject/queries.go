@@ -62,7 +62,7 @@ func (rec *recorder) mark() (forget func()) {
 	}
 }
 
-func (rec *recorder) starting(within time.Duration) (n int) {
+func (rec *recorder) beforeFirstStep(within time.Duration) (n int) {
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
 	for _, inc := range rec.latest {

@@ -29,7 +29,7 @@ type Finding struct {
 	Cause, Remedy       string       // what the application did, and the fix; each is empty if it is unclear
 	CauseKind           int          // equal for the causes that are one class of bug
 	Others              []Finding    // one for each further cause among Similar
-	Chart               []byte       // the document of web.WriteChart, for an HTML report
+	Chart               []byte       // the document of page.WriteReport, for an HTML report
 	Signature           string       // equal for the runs that fail in the same way
 	Story               string       // the faults as they happened
 	Test                string       // its name
