@@ -93,7 +93,8 @@ var (
 
 // projectPages show whole projects. Each has its own test here, or in the Python package's test_docs.py.
 var projectPages = []string{
-	"tutorial.md", "test-your-service.md", "recipes.md", "shared-clusters.md", "replace-container.md", "java.md", "node.md", "python.md",
+	"tutorial.md", "test-your-service.md", "more-services.md", "recipes.md", "shared-clusters.md", "replace-container.md",
+	"java.md", "node.md", "python.md",
 }
 
 // manual returns the paths of the pages in docs and in its folders.

@@ -18,6 +18,7 @@ import (
 
 const (
 	guidePage   = "test-your-service.md"
+	morePage    = "more-services.md"
 	recipesPage = "recipes.md"
 	quickstart  = "../../examples/quickstart"
 	shapes      = "../../examples/shapes"
@@ -133,7 +134,7 @@ func startWithConfig(arguments string) string {
 
 var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-// A guide holds the Go blocks of the guide and the recipes, and the services that the reader can copy.
+// A guide holds the Go blocks of the guide, of morePage and of the recipes, and the services that the reader can copy.
 type guide struct {
 	services map[string]string // by client
 	excerpts []block           // of the franz-go service, or of the tests in shapes
@@ -156,7 +157,7 @@ func readGuide(t *testing.T) guide {
 	for client, name := range serviceFiles {
 		g.services[client] = readText(t, quickstart, name)
 	}
-	for _, page := range []string{guidePage, recipesPage} {
+	for _, page := range []string{guidePage, morePage, recipesPage} {
 		for _, b := range parseBlocks(page, readText(t, "../../docs", page)) {
 			switch {
 			case b.language != "go":

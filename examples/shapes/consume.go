@@ -1,6 +1,5 @@
 // Package shapes has small services that share one consumer loop. They write to a database,
-// call an HTTP API, read Avro, and use several topics. docs/test-your-service.md explains their
-// tests.
+// call an HTTP API, read Avro, and use several topics. docs/more-services.md explains their tests.
 package shapes
 
 import (

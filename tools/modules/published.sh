@@ -85,7 +85,7 @@ GO
   check_users_unaffected
 }
 
-# follow_page saves the files of a part of a page, and runs its commands. Each "go test" must pass.
+# follow_page saves or appends to the files of a part of a page, and runs its commands. Each "go test" must pass.
 follow_page() { # PAGE FIRST_HEADING END_HEADING
   local line file='' tests=0
   # shellcheck disable=SC2016 # Markdown's backquotes
@@ -93,8 +93,9 @@ follow_page() { # PAGE FIRST_HEADING END_HEADING
   while IFS= read -r line; do
     if [[ $line =~ $named ]]; then
       file=${BASH_REMATCH[1]}
+      [[ $line = *'Append this to '* ]] || : > "$file"
     elif [[ $line = '```go' && -n $file ]]; then
-      while IFS= read -r line && [ "$line" != '```' ]; do printf '%s\n' "$line"; done > "$file"
+      while IFS= read -r line && [ "$line" != '```' ]; do printf '%s\n' "$line"; done >> "$file"
       file=''
     elif [[ $line =~ $command ]]; then
       run "$line"
@@ -120,8 +121,7 @@ check_test_module_route() {
     follow_page "$docs/tutorial.md" '1. Create a folder' '4. Search for a bug'
     go list -deps "$root/explore" > /dev/null # the tutorial imports it without another go mod tidy
   )
-  follow_page "$docs/test-your-service.md" 'Test your service' 'Test a service with a database'
-  follow_page "$docs/test-your-service.md" 'Speed up tests with an adapter' 'Next steps'
+  follow_page "$docs/test-your-service.md" 'Test your service' 'Next steps'
   cd ..
   [[ $(go list ./...) != *kafkatest* ]] || die "./... includes the test module"
   run "$(sed -n 's/^ *- run: //p' "$docs/ci.md")"
@@ -129,7 +129,7 @@ check_test_module_route() {
   (
     cd kafkatest || exit
     require_like examples github.com/jackc/pgx/v5
-    follow_page "$docs/test-your-service.md" 'Test a service with a database' 'Test other kinds of service'
+    follow_page "$docs/more-services.md" 'A database' 'A child process'
   )
   check_users_unaffected
 }
