@@ -30,10 +30,10 @@ import (
 //	AbortedInput    it must ignore aborted transactions, and cross gaps in the offsets
 //	NewGroup        it must handle the input that was waiting before its first start
 //	CleanStop       it must repeat nothing after a clean stop
-//	LongOutage      it must outlast an outage of 50 seconds, and stop within 30 seconds during it
+//	LongOutage      it must recover from a long outage, and stop in time during it
 //	Acks            it must write with acks=all
 //
-// With Churn, one instance lives through rounds that each combine input, slow or failing requests, and
+// With Churn, one instance runs through rounds that each combine input, slow or failing requests, and
 // an event such as a rebalance:
 //
 //	Churn           about a dozen rounds; commits must also advance under steady input
@@ -43,9 +43,9 @@ import (
 // result, Run reports that and skips the subtests. If a result is missing or wrong without any
 // disturbance, it skips the unfinished disturbances. A failure that loses nothing skips no subtest.
 //
-// The subtests run concurrently, on at most four clusters if Setup is set. They run one at a time if
-// Reset or Stored is set outside Setup, or if the first cluster sees a call of t.Setenv or t.Chdir.
-// Run returns when all have ended.
+// The subtests run concurrently; [Service.Setup] limits how many. They run one at a time if Reset or
+// Stored is set outside Setup, or if the first cluster sees a call of t.Setenv or t.Chdir. Run returns
+// when all have ended.
 func Run(t *testing.T, service Service) {
 	t.Helper()
 	s, err := newSuite(t, service)

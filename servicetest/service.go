@@ -4,8 +4,8 @@
 // Later releases will strengthen the workloads, so a service that has a bug can begin to fail after
 // an upgrade. The amount and the timing of the input are not part of the API.
 //
-// See docs/test-your-service.md for the guide, and docs/reference/servicetest.md for the rules and for what the
-// package cannot find.
+// See docs/test-your-service.md for the guide, and docs/more-services.md for databases and other
+// kinds of service. docs/reference/servicetest.md has the rules, and what the package cannot find.
 package servicetest
 
 import (
@@ -41,10 +41,10 @@ type Service struct {
 	// Group is the consumer group, In is the topic that it reads, and Out is the topic that it writes.
 	Group, In, Out string
 
-	// DeadLetter is the topic in which the service parks records, or several topics separated by commas.
-	// After a disturbance, a parked record is not missing. The parked record may be the input, the
-	// output, or a JSON envelope around one of them. If the service parks an invalid input among
-	// those that Run sends first, it must park it in every subtest.
+	// DeadLetter is the dead-letter topic, or several topics separated by commas. An input is parked if
+	// a record there contains it or its output, or names its topic, partition and offset. After a
+	// disturbance, a parked input is not missing. If the service parks an invalid input among those
+	// that Run sends first, it must park it in every subtest.
 	DeadLetter string
 
 	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat. The
@@ -76,14 +76,15 @@ type Service struct {
 	Ordered bool
 
 	// ExactlyOnce forbids duplicates even after a disturbance. A duplicate after a write has lost its
-	// connection fails only with Strict, and is otherwise logged as a risk.
+	// connection fails only with Strict, and is otherwise logged as a risk. OddInput allows duplicates,
+	// and so does a run or a round that holds a call to a store.
 	ExactlyOnce bool
 
 	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also
 	// fails an Ordered that has compared nothing.
 	Strict bool
 
-	// Churn adds the subtests Churn and LongChurn, in which one instance lives through many random
+	// Churn adds the subtests Churn and LongChurn, in which one instance runs through many random
 	// incidents; see [Run]. Their seed is fixed, unless Options has [fakekafka.Seed].
 	Churn bool
 
