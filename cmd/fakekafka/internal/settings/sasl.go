@@ -27,74 +27,147 @@ var loginModules = map[string]string{
 // settings, because they belong to one listener.
 func (s Set) takeUsers(listeners []listener.Listener, d *description) error {
 	if len(listeners) == 0 {
-		given := cmp.Or(s.take("client.users"), s.take("client.passwords"))
-		if given.value != "" && !given.implied && (given.files == nil || given.files.hostPath == nil) {
-			d.log.Warn(given.label + " is ignored, because the settings have no SASL listener; use -user")
-		}
-		d.spec.Users = nil // they are for a listener that is not served
+		s.ignoreUsers(d)
 		return nil
 	}
-	source := s[jaasFile]
-	if mounted := s[bitnamiJAASFile]; mounted.value != "" && (source.value == "" || source.source != "") {
-		if name, err := mounted.files.locate(mounted.value); err == nil && exists(name) {
-			source = mounted
-		}
+	logins, err := s.takeLoginModules(listeners, d)
+	if err != nil {
+		return err
 	}
-	var logins []authn.Account // of the brokers themselves
-	var file jaas.File
-	var havePlain, needUsers bool
-	for _, l := range listeners {
-		for _, mechanism := range s.mechanisms(l) {
-			name := listenerPrefix(l.Name) + strings.ToLower(mechanism) + ".sasl.jaas.config"
-			var options map[string]string
-			if e, ok := s[name]; ok {
-				m, _ := jaas.ParseConfig(e.value) // the broker reports errors
-				options = m.Options
-			} else if source.value != "" {
-				if file == nil {
-					delete(s, jaasFile)
-					var err error
-					if file, err = readJAAS(source, d); err != nil {
-						return err
-					}
-				}
-				m := findModule(file, l, mechanism)
-				for _, a := range d.flags.Users {
-					if a.Mechanism == "" {
-						delete(m.Options, "user_"+a.User)
-					}
-				}
-				if options = m.Options; mechanism == sasl.Plain && definesUser(options) || mechanism == sasl.OAuthBearer && len(options) > 0 {
-					s[name] = entry{value: m.Config(), label: source.label, source: source.label}
-				}
-			}
-			// Kafka keeps SCRAM users in its metadata. The one that the brokers log in with must be there.
-			if strings.HasPrefix(mechanism, "SCRAM") && options["username"] != "" && options["password"] != "" {
-				logins = append(logins, authn.Account{Mechanism: mechanism, User: options["username"], Password: options["password"]})
-			}
-			havePlain = havePlain || mechanism == sasl.Plain && definesUser(options)
-			needUsers = needUsers || mechanism != sasl.OAuthBearer
-		}
-	}
-	common, _ := jaas.ParseConfig(s.Get("sasl.jaas.config"))
-	havePlain = havePlain || definesUser(common.Options)
-	isDefault := s["client.users"].implied && s["client.passwords"].implied
-	// With -env, the flag -user takes the place of the default user.
-	withDefault := needUsers && !havePlain && !(isDefault && d.flags.UsesSASL() && s["client.users"].files.hostPath == nil)
-	if isDefault && withDefault {
-		d.log.Info("KAFKA_CLIENT_USERS is not set, so the Bitnami image's default user can log in", "user", "user")
-	}
-	users, err := s.bitnamiUsers(listeners, withDefault, d)
+	lacksUsers := logins.needsUsers && !logins.definesPlainUser
+	users, err := s.bitnamiUsers(listeners, lacksUsers && s.allowDefaultUser(d), d)
 	users = append(users, d.spec.Users...)
-	created := slices.Concat(users, d.flags.Users)
-	logins = slices.DeleteFunc(logins, func(login authn.Account) bool { // what creates the user decides its mechanisms
-		return slices.ContainsFunc(created, func(a authn.Account) bool { return a.User == login.User })
-	})
-	d.spec.Users = append(logins, users...)
-	if err == nil && needUsers && !havePlain && !d.spec.UsesSASL() && !d.flags.UsesSASL() {
+	// If a setting or a flag also creates a broker's user, that decides the user's mechanisms.
+	brokerUsers := withoutUsers(logins.brokerUsers, slices.Concat(users, d.flags.Users))
+	d.spec.Users = append(brokerUsers, users...)
+	if err == nil && lacksUsers && !d.spec.UsesSASL() && !d.flags.UsesSASL() {
 		d.log.Warn("listener " + listeners[0].Name + " uses SASL, but the settings define no user; add one with -user NAME:PASSWORD")
 	}
 	return err
+}
+
+// ignoreUsers drops the users when no SASL listener is served. It warns about those in the settings.
+func (s Set) ignoreUsers(d *description) {
+	given := cmp.Or(s.take("client.users"), s.take("client.passwords"))
+	if given.value != "" && !given.implied && (given.files == nil || given.files.hostPath == nil) {
+		d.log.Warn(given.label + " is ignored, because the settings have no SASL listener; use -user")
+	}
+	d.spec.Users = nil
+}
+
+// allowDefaultUser reports whether the Bitnami image's default user may log in, and logs it if so.
+// It is for listeners that have no other user.
+func (s Set) allowDefaultUser(d *description) bool {
+	users, passwords := s["client.users"], s["client.passwords"]
+	if !users.implied || !passwords.implied {
+		return false // the settings replace the default
+	}
+	if d.flags.UsesSASL() && users.files.hostPath == nil {
+		return false // with -env, the flag -user replaces the default
+	}
+	d.log.Info("KAFKA_CLIENT_USERS is not set, so the Bitnami image's default user can log in", "user", "user")
+	return true
+}
+
+// withoutUsers removes the accounts whose user name is also in others.
+func withoutUsers(accounts, others []authn.Account) []authn.Account {
+	return slices.DeleteFunc(accounts, func(a authn.Account) bool {
+		return slices.ContainsFunc(others, func(other authn.Account) bool { return other.User == a.User })
+	})
+}
+
+// loginSummary describes the login modules of all SASL listeners.
+type loginSummary struct {
+	brokerUsers      []authn.Account // the SCRAM users that the brokers themselves log in as
+	definesPlainUser bool
+	needsUsers       bool // a mechanism other than OAUTHBEARER is enabled
+}
+
+// add includes the options of one mechanism's module.
+func (l *loginSummary) add(mechanism string, options map[string]string) {
+	// Kafka keeps SCRAM users in its metadata. The one that the brokers log in with must be there.
+	user, password := options["username"], options["password"]
+	if strings.HasPrefix(mechanism, "SCRAM") && user != "" && password != "" {
+		l.brokerUsers = append(l.brokerUsers, authn.Account{Mechanism: mechanism, User: user, Password: password})
+	}
+	if mechanism == sasl.Plain && definesUser(options) {
+		l.definesPlainUser = true
+	}
+	if mechanism != sasl.OAuthBearer {
+		l.needsUsers = true
+	}
+}
+
+// takeLoginModules reads the module of each mechanism of each listener.
+func (s Set) takeLoginModules(listeners []listener.Listener, d *description) (loginSummary, error) {
+	var summary loginSummary
+	file := &lazyJAASFile{source: s.jaasSource()}
+	for _, l := range listeners {
+		for _, mechanism := range s.mechanisms(l) {
+			options, err := s.takeLoginModule(l, mechanism, file, d)
+			if err != nil {
+				return loginSummary{}, err
+			}
+			summary.add(mechanism, options)
+		}
+	}
+	if common, _ := jaas.ParseConfig(s.Get("sasl.jaas.config")); definesUser(common.Options) {
+		summary.definesPlainUser = true
+	}
+	return summary, nil
+}
+
+// lazyJAASFile is a JAAS file that is read only if a mechanism has no sasl.jaas.config.
+type lazyJAASFile struct {
+	source   entry     // its value is "" if there is no file
+	sections jaas.File // nil until the file is read
+}
+
+// jaasSource returns the setting that names the JAAS file. A file that is mounted in the Bitnami
+// image takes precedence, except over a flag.
+func (s Set) jaasSource() entry {
+	named, mounted := s[jaasFile], s[bitnamiJAASFile]
+	namedByFlag := named.value != "" && named.source == ""
+	if mounted.value == "" || namedByFlag {
+		return named
+	}
+	if path, err := mounted.files.locate(mounted.value); err == nil && exists(path) {
+		return mounted
+	}
+	return named
+}
+
+// takeLoginModule returns the options of a listener's mechanism, from its sasl.jaas.config or else
+// from the JAAS file. A module of the file that the broker needs becomes that setting.
+func (s Set) takeLoginModule(l listener.Listener, mechanism string, file *lazyJAASFile, d *description) (map[string]string, error) {
+	name := listenerPrefix(l.Name) + strings.ToLower(mechanism) + ".sasl.jaas.config"
+	if e, ok := s[name]; ok {
+		m, _ := jaas.ParseConfig(e.value) // the broker reports errors
+		return m.Options, nil
+	}
+	if file.source.value == "" {
+		return nil, nil
+	}
+	if file.sections == nil {
+		delete(s, jaasFile)
+		sections, err := readJAAS(file.source, d)
+		if err != nil {
+			return nil, err
+		}
+		file.sections = sections
+	}
+	m := findModule(file.sections, l, mechanism)
+	for _, a := range d.flags.Users {
+		if a.Mechanism == "" { // the flag's password applies to PLAIN too, and replaces the file's
+			delete(m.Options, "user_"+a.User)
+		}
+	}
+	hasPlainUsers := mechanism == sasl.Plain && definesUser(m.Options)
+	hasOAuthOptions := mechanism == sasl.OAuthBearer && len(m.Options) > 0
+	if hasPlainUsers || hasOAuthOptions {
+		s[name] = entry{value: m.Config(), label: file.source.label, source: file.source.label}
+	}
+	return m.Options, nil
 }
 
 func exists(name string) bool {
