@@ -79,36 +79,46 @@ func (f *flow) augment() bool {
 	}
 }
 
-// findPaths runs Bellman-Ford from the pools that have partitions left. Giving a member a partition
-// that it had costs -1, and taking such a partition back costs 1.
+// findPaths runs Bellman-Ford from the pools that have partitions left.
 func (f *flow) findPaths() {
 	var queue []int
 	for node, left := range f.left {
 		f.cost[node], f.via[node] = unreachable, nil
 		if left > 0 {
-			f.cost[node], f.queued[node], queue = 0, true, append(queue, node)
+			f.cost[node] = 0
+			f.queued[node] = true
+			queue = append(queue, node)
 		}
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		node := queue[0]
 		f.queued[node] = false
 		for _, e := range f.edges[node] {
-			to, cost := e.member, f.cost[node]
-			if node == e.pool && e.has < e.had {
-				cost--
-			} else if node == e.member {
-				if to = e.pool; e.has == 0 {
-					continue
-				} else if e.has <= e.had {
-					cost++
-				}
+			to, cost, ok := e.follow(node)
+			if !ok || f.cost[node]+cost >= f.cost[to] {
+				continue
 			}
-			if cost < f.cost[to] {
-				f.cost[to], f.via[to] = cost, e
-				if !f.queued[to] {
-					f.queued[to], queue = true, append(queue, to)
-				}
+			f.cost[to], f.via[to] = f.cost[node]+cost, e
+			if !f.queued[to] {
+				f.queued[to] = true
+				queue = append(queue, to)
 			}
 		}
 	}
+}
+
+// follow returns the node at the other end of the edge, and the cost of moving a partition there.
+// Giving a member a partition that it had costs -1, and taking such a partition back costs 1. It
+// reports false if the member has none of the pool's partitions to give back.
+func (e *edge) follow(from int) (to, cost int, ok bool) {
+	if from == e.pool {
+		if e.has < e.had {
+			cost = -1
+		}
+		return e.member, cost, true
+	}
+	if e.has <= e.had {
+		cost = 1
+	}
+	return e.pool, cost, e.has > 0
 }
