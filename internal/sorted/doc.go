@@ -1,2 +1,0 @@
-// Package sorted iterates over maps in a repeatable order.
-package sorted
