@@ -4,13 +4,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// changesArea makes, changes and deletes a few topics, their settings, and those of groups, metrics and users, and looks at them.
+// changesArea creates, changes, describes and deletes a few topics, and the configs of topics,
+// groups, client metrics and users.
 var changesArea = area{
-	name:   "changes",
-	parts:  2,
-	topics: map[string]map[string]string{"t1": nil},
-	spoil:  20,
-	hurt:   5,
+	name:             "changes",
+	partitions:       2,
+	topics:           map[string]map[string]string{"t1": nil},
+	randomizePercent: 20,
+	mutatePercent:    5,
 	kinds: []kind{
 		on(6, (*gen).createTopics),
 		on(3, (*gen).deleteTopics),
@@ -31,8 +32,8 @@ var changesArea = area{
 	},
 }
 
-// someTopic is one of few that come and go.
-func (g *gen) someTopic() string { return g.some("n1", "n1", "n2", "t1", "t_1", "t.1") }
+// someTopic returns one of the few topics that the sequence creates and deletes.
+func (g *gen) someTopic() string { return g.pickName("n1", "n1", "n2", "t1", "t_1", "t.1") }
 
 func (g *gen) createTopics(q *kmsg.CreateTopicsRequest) {
 	q.TimeoutMillis, q.ValidateOnly = 8000, g.percent(15)
@@ -46,7 +47,7 @@ func (g *gen) createTopics(q *kmsg.CreateTopicsRequest) {
 			}
 		}
 		for range pick(g.r, 0, 0, 1, 2) {
-			s := g.topicSetting()
+			s := g.topicConfig()
 			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: s.name, Value: &s.value})
 		}
 		q.Topics = append(q.Topics, t)
@@ -56,11 +57,12 @@ func (g *gen) createTopics(q *kmsg.CreateTopicsRequest) {
 func (g *gen) deleteTopics(q *kmsg.DeleteTopicsRequest) {
 	q.TimeoutMillis = 8000
 	for range pick(g.r, 1, 1, 2) {
-		name := g.some("n1", "n2", "t_1")
+		name := g.pickName("n1", "n2", "t_1")
 		q.TopicNames = append(q.TopicNames, name)
 		t := kmsg.NewDeleteTopicsRequestTopic()
-		if t.Topic = &name; g.percent(40) {
-			t.Topic, t.TopicID = nil, g.id(name)
+		t.Topic = &name
+		if g.percent(40) {
+			t.Topic, t.TopicID = nil, g.topicID(name)
 		}
 		q.Topics = append(q.Topics, t)
 	}
@@ -77,14 +79,15 @@ func (g *gen) createPartitions(q *kmsg.CreatePartitionsRequest) {
 }
 
 func (g *gen) metadata(q *kmsg.MetadataRequest) {
-	q.Version = max(q.Version, 4) // before, it would make topics behind its answer
+	q.Version = max(q.Version, 4) // earlier versions create topics after the response
 	q.AllowAutoTopicCreation, q.IncludeTopicAuthorizedOperations = false, g.percent(20)
 	q.Topics = []kmsg.MetadataRequestTopic{}
 	for range pick(g.r, 0, 1, 1, 2) {
 		name := g.someTopic()
 		t := kmsg.NewMetadataRequestTopic()
-		if t.Topic = &name; q.Version >= 12 && g.percent(50) {
-			t.Topic, t.TopicID = nil, g.id(name)
+		t.Topic = &name
+		if q.Version >= 12 && g.percent(50) {
+			t.Topic, t.TopicID = nil, g.topicID(name)
 		}
 		q.Topics = append(q.Topics, t)
 	}
@@ -100,28 +103,28 @@ func (g *gen) describeTopicPartitions(q *kmsg.DescribeTopicPartitionsRequest) {
 	}
 }
 
-// setting is one with a value that is mostly good.
-type setting struct{ name, value string }
+// config is a config's name and a value, which is usually valid.
+type config struct{ name, value string }
 
-func (g *gen) topicSetting() setting {
-	return pick(g.r, setting{"retention.ms", "1000"}, setting{"retention.ms", "-1"}, setting{"cleanup.policy", "compact"}, setting{"cleanup.policy", "delete"},
-		setting{"cleanup.policy", "compact,delete"}, setting{"cleanup.policy", ""}, setting{"segment.bytes", "2097152"}, setting{"max.message.bytes", "1000"},
-		setting{"compression.type", "zstd"}, setting{"compression.gzip.level", "3"}, setting{"min.insync.replicas", "2"}, setting{"message.timestamp.type", "LogAppendTime"},
-		setting{"unclean.leader.election.enable", "true"}, setting{"follower.replication.throttled.replicas", "*"}, setting{"leader.replication.throttled.replicas", "0:1"},
-		setting{"local.retention.ms", "5"}, setting{"flush.messages", "0"}, setting{"segment.ms", "x"}, setting{"no.such.setting", "1"})
+func (g *gen) topicConfig() config {
+	return pick(g.r, config{"retention.ms", "1000"}, config{"retention.ms", "-1"}, config{"cleanup.policy", "compact"}, config{"cleanup.policy", "delete"},
+		config{"cleanup.policy", "compact,delete"}, config{"cleanup.policy", ""}, config{"segment.bytes", "2097152"}, config{"max.message.bytes", "1000"},
+		config{"compression.type", "zstd"}, config{"compression.gzip.level", "3"}, config{"min.insync.replicas", "2"}, config{"message.timestamp.type", "LogAppendTime"},
+		config{"unclean.leader.election.enable", "true"}, config{"follower.replication.throttled.replicas", "*"}, config{"leader.replication.throttled.replicas", "0:1"},
+		config{"local.retention.ms", "5"}, config{"flush.messages", "0"}, config{"segment.ms", "x"}, config{"no.such.setting", "1"})
 }
 
-// resource is something that has settings, and one of them.
-func (g *gen) resource() (kind kmsg.ConfigResourceType, name string, s setting) {
+// resource returns a resource that has configs, and one of those configs.
+func (g *gen) resource() (kind kmsg.ConfigResourceType, name string, s config) {
 	switch g.r.IntN(8) {
 	case 0, 1:
-		return kmsg.ConfigResourceTypeGroupConfig, g.group(), pick(g.r, setting{"consumer.session.timeout.ms", "50000"}, setting{"consumer.heartbeat.interval.ms", "6000"},
-			setting{"consumer.heartbeat.interval.ms", "1"}, setting{"consumer.session.timeout.ms", "46000"}, setting{"share.auto.offset.reset", "earliest"}, setting{"streams.num.standby.replicas", "1"})
+		return kmsg.ConfigResourceTypeGroupConfig, g.group(), pick(g.r, config{"consumer.session.timeout.ms", "50000"}, config{"consumer.heartbeat.interval.ms", "6000"},
+			config{"consumer.heartbeat.interval.ms", "1"}, config{"consumer.session.timeout.ms", "46000"}, config{"share.auto.offset.reset", "earliest"}, config{"streams.num.standby.replicas", "1"})
 	case 2:
-		return kmsg.ConfigResourceTypeClientMetrics, g.some("m1", "m2"), pick(g.r, setting{"interval.ms", "1000"}, setting{"metrics", "a.b,c"}, setting{"match", "client_id=a"}, setting{"match", "x"},
-			setting{"interval.ms", "99"})
+		return kmsg.ConfigResourceTypeClientMetrics, g.pickName("m1", "m2"), pick(g.r, config{"interval.ms", "1000"}, config{"metrics", "a.b,c"}, config{"match", "client_id=a"}, config{"match", "x"},
+			config{"interval.ms", "99"})
 	}
-	return kmsg.ConfigResourceTypeTopic, g.someTopic(), g.topicSetting()
+	return kmsg.ConfigResourceTypeTopic, g.someTopic(), g.topicConfig()
 }
 
 func (g *gen) incrementalAlterConfigs(q *kmsg.IncrementalAlterConfigsRequest) {
@@ -166,7 +169,7 @@ func (g *gen) describeConfigs(q *kmsg.DescribeConfigsRequest) {
 func (g *gen) alterClientQuotas(q *kmsg.AlterClientQuotasRequest) {
 	q.ValidateOnly = g.percent(15)
 	e := kmsg.NewAlterClientQuotasRequestEntry()
-	user, client := g.some("u1", "u2"), g.some("c1", "c2")
+	user, client := g.pickName("u1", "u2"), g.pickName("c1", "c2")
 	if g.percent(70) {
 		e.Entity = append(e.Entity, kmsg.AlterClientQuotasRequestEntryEntity{Type: "user", Name: &user})
 	}
@@ -182,7 +185,7 @@ func (g *gen) alterClientQuotas(q *kmsg.AlterClientQuotasRequest) {
 
 func (g *gen) describeClientQuotas(q *kmsg.DescribeClientQuotasRequest) {
 	q.Strict = g.percent(30)
-	user := g.some("u1", "u2")
+	user := g.pickName("u1", "u2")
 	c := kmsg.DescribeClientQuotasRequestComponent{EntityType: "user", Match: &user}
 	if g.percent(50) {
 		c = kmsg.DescribeClientQuotasRequestComponent{EntityType: pick(g.r, "user", "client-id"), MatchType: 2}
@@ -193,17 +196,17 @@ func (g *gen) describeClientQuotas(q *kmsg.DescribeClientQuotasRequest) {
 func (g *gen) alterSCRAM(q *kmsg.AlterUserSCRAMCredentialsRequest) {
 	for range pick(g.r, 1, 1, 2) {
 		if g.percent(35) {
-			q.Deletions = append(q.Deletions, kmsg.AlterUserSCRAMCredentialsRequestDeletion{Name: g.some("u1", "u2"), Mechanism: pick[int8](g.r, 1, 2)})
+			q.Deletions = append(q.Deletions, kmsg.AlterUserSCRAMCredentialsRequestDeletion{Name: g.pickName("u1", "u2"), Mechanism: pick[int8](g.r, 1, 2)})
 			continue
 		}
-		q.Upsertions = append(q.Upsertions, kmsg.AlterUserSCRAMCredentialsRequestUpsertion{Name: g.some("u1", "u2"), Mechanism: pick[int8](g.r, 1, 2),
+		q.Upsertions = append(q.Upsertions, kmsg.AlterUserSCRAMCredentialsRequestUpsertion{Name: g.pickName("u1", "u2"), Mechanism: pick[int8](g.r, 1, 2),
 			Iterations: pick[int32](g.r, 4096, 8192, 16384, 16385, 4095), Salt: []byte("salt"), SaltedPassword: []byte("password")})
 	}
 }
 
 func (g *gen) describeSCRAM(q *kmsg.DescribeUserSCRAMCredentialsRequest) {
 	for range 1 + g.r.IntN(2) {
-		q.Users = append(q.Users, kmsg.DescribeUserSCRAMCredentialsRequestUser{Name: g.some("u1", "u2")})
+		q.Users = append(q.Users, kmsg.DescribeUserSCRAMCredentialsRequestUser{Name: g.pickName("u1", "u2")})
 	}
 }
 

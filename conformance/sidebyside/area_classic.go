@@ -4,13 +4,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// classicArea drives groups of the classic protocol: members that join, wait, sync, leave and commit out of turn.
+// classicArea drives groups of the classic protocol. Its members join, wait, sync, leave and commit
+// in any order.
 var classicArea = area{
-	name:   "classic",
-	parts:  2,
-	topics: map[string]map[string]string{"t1": nil, "t2": nil},
-	spoil:  20,
-	hurt:   8,
+	name:             "classic",
+	partitions:       2,
+	topics:           map[string]map[string]string{"t1": nil, "t2": nil},
+	randomizePercent: 20,
+	mutatePercent:    8,
 	kinds: []kind{
 		on(10, (*gen).joinGroup),
 		on(8, (*gen).syncGroup),
@@ -42,7 +43,7 @@ func (g *gen) joinGroup(q *kmsg.JoinGroupRequest) {
 		q.ProtocolType = pick(g.r, "connect", "")
 	}
 	for _, name := range pick(g.r, []string{"range"}, []string{"range"}, []string{"range", "roundrobin"}, []string{"roundrobin", "range"}, []string{"sticky"}, nil) {
-		q.Protocols = append(q.Protocols, kmsg.JoinGroupRequestProtocol{Name: name, Metadata: subscription(g.w.topics[:1+g.r.IntN(2)]...)})
+		q.Protocols = append(q.Protocols, kmsg.JoinGroupRequestProtocol{Name: name, Metadata: subscription(g.state.topics[:1+g.r.IntN(2)]...)})
 	}
 }
 
@@ -54,18 +55,18 @@ func (g *gen) syncGroup(q *kmsg.SyncGroupRequest) {
 		q.ProtocolType, q.Protocol = kmsg.StringPtr("consumer"), kmsg.StringPtr("range")
 	}
 	if g.percent(60) { // as the leader does
-		for i, of := range g.w.members[q.Group] {
-			q.GroupAssignment = append(q.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{MemberID: of.id, MemberAssignment: g.assignment(int32(i))})
+		for i, other := range g.state.members[q.Group] {
+			q.GroupAssignment = append(q.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{MemberID: other.id, MemberAssignment: g.assignment(int32(i))})
 		}
 	}
 }
 
-func (g *gen) assignment(of int32) []byte {
+func (g *gen) assignment(partition int32) []byte {
 	if g.percent(10) {
 		return []byte("bytes")
 	}
 	a := kmsg.NewConsumerMemberAssignment()
-	a.Version, a.Topics = 1, []kmsg.ConsumerMemberAssignmentTopic{{Topic: g.w.topics[0], Partitions: []int32{of}}}
+	a.Version, a.Topics = 1, []kmsg.ConsumerMemberAssignmentTopic{{Topic: g.state.topics[0], Partitions: []int32{partition}}}
 	return a.AppendTo(nil)
 }
 
@@ -80,12 +81,12 @@ func (g *gen) leaveGroup(q *kmsg.LeaveGroupRequest) {
 	for range pick(g.r, 1, 1, 1, 2) {
 		m := g.member(q.Group)
 		q.MemberID = m.id
-		of := kmsg.NewLeaveGroupRequestMember()
-		of.MemberID, of.InstanceID = m.id, m.instance
+		entry := kmsg.NewLeaveGroupRequestMember()
+		entry.MemberID, entry.InstanceID = m.id, m.instance
 		if m.instance != nil && g.percent(50) {
-			of.MemberID = ""
+			entry.MemberID = ""
 		}
-		q.Members = append(q.Members, of)
+		q.Members = append(q.Members, entry)
 	}
 }
 
@@ -99,7 +100,7 @@ func (g *gen) offsetCommit(q *kmsg.OffsetCommitRequest) {
 	for range pick(g.r, 1, 1, 2) {
 		t := kmsg.NewOffsetCommitRequestTopic()
 		t.Topic = g.topic()
-		t.TopicID = g.id(t.Topic)
+		t.TopicID = g.topicID(t.Topic)
 		for range pick(g.r, 1, 1, 2) {
 			p := kmsg.NewOffsetCommitRequestTopicPartition()
 			p.Partition, p.Offset, p.LeaderEpoch = g.partition(), g.r.Int64N(20), pick[int32](g.r, -1, 0, 3)
@@ -119,16 +120,16 @@ func (g *gen) offsetFetch(q *kmsg.OffsetFetchRequest) {
 		q.Topics = []kmsg.OffsetFetchRequestTopic{{Topic: topic, Partitions: partitions}}
 	}
 	for range pick(g.r, 1, 1, 2) {
-		of := kmsg.NewOffsetFetchRequestGroup()
-		of.Group = g.group()
-		of.MemberEpoch = -1
-		if m := g.member(of.Group); g.percent(50) {
-			of.MemberID, of.MemberEpoch = &m.id, g.around(m.epoch)
+		entry := kmsg.NewOffsetFetchRequestGroup()
+		entry.Group = g.group()
+		entry.MemberEpoch = -1
+		if m := g.member(entry.Group); g.percent(50) {
+			entry.MemberID, entry.MemberEpoch = &m.id, g.around(m.epoch)
 		}
 		if !all {
-			of.Topics = []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic, TopicID: g.id(topic), Partitions: partitions}}
+			entry.Topics = []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic, TopicID: g.topicID(topic), Partitions: partitions}}
 		}
-		q.Groups = append(q.Groups, of)
+		q.Groups = append(q.Groups, entry)
 	}
 }
 
@@ -142,7 +143,9 @@ func (g *gen) offsetDelete(q *kmsg.OffsetDeleteRequest) {
 	}
 }
 
-func (g *gen) deleteGroups(q *kmsg.DeleteGroupsRequest) { q.Groups = []string{g.group(), g.some("e1")} }
+func (g *gen) deleteGroups(q *kmsg.DeleteGroupsRequest) {
+	q.Groups = []string{g.group(), g.pickName("e1")}
+}
 
 func (g *gen) describeGroups(q *kmsg.DescribeGroupsRequest) {
 	q.Groups, q.IncludeAuthorizedOperations = []string{g.group(), g.group()}, g.percent(20)

@@ -4,11 +4,11 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 // consumerArea drives consumer groups (KIP-848), with classic members among them.
 var consumerArea = area{
-	name:   "consumer",
-	parts:  3,
-	topics: map[string]map[string]string{"t1": nil, "t2": nil},
-	spoil:  20,
-	hurt:   5,
+	name:             "consumer",
+	partitions:       3,
+	topics:           map[string]map[string]string{"t1": nil, "t2": nil},
+	randomizePercent: 20,
+	mutatePercent:    5,
 	kinds: []kind{
 		on(18, (*gen).consumerHeartbeat),
 		on(4, (*gen).offsetCommit),
@@ -26,14 +26,14 @@ var consumerArea = area{
 	},
 }
 
-// consumerHeartbeat joins, goes on, changes its mind or leaves.
+// consumerHeartbeat joins, continues, changes the subscription or leaves.
 func (g *gen) consumerHeartbeat(q *kmsg.ConsumerGroupHeartbeatRequest) {
 	q.Group = g.group()
 	m := g.member(q.Group)
 	q.MemberID, q.InstanceID = m.id, m.instance
 	q.RebalanceTimeoutMillis = -1
 	switch {
-	case len(g.w.members[q.Group]) == 0 || g.percent(25):
+	case len(g.state.members[q.Group]) == 0 || g.percent(25):
 		g.consumerJoin(q)
 	case g.percent(10):
 		q.MemberEpoch = pick[int32](g.r, -1, -1, -2)
@@ -51,8 +51,10 @@ func (g *gen) consumerHeartbeat(q *kmsg.ConsumerGroupHeartbeatRequest) {
 
 func (g *gen) consumerJoin(q *kmsg.ConsumerGroupHeartbeatRequest) {
 	q.MemberEpoch, q.RebalanceTimeoutMillis, q.InstanceID = 0, 300000, nil
-	if g.percent(70) { // seldom an id of the broker's: the order of ids decides who gets what
-		q.MemberID = pick(g.r, "m1", "m2", "m3", "zed", "amy", "Bob") // the last ones stand in another order in a hash map
+	// Rarely use an ID that the broker chose, because the order of the IDs decides the assignment.
+	if g.percent(70) {
+		// A hash map has the last three IDs in a different order.
+		q.MemberID = pick(g.r, "m1", "m2", "m3", "zed", "amy", "Bob")
 		if q.Version == 0 && g.percent(10) {
 			q.MemberID = ""
 		}
@@ -62,9 +64,10 @@ func (g *gen) consumerJoin(q *kmsg.ConsumerGroupHeartbeatRequest) {
 	}
 	q.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
 	g.subscribe(q)
-	// With uniform the order of topic ids, which each broker draws, decides who gets which topic.
+	// With uniform, the assignment of several topics depends on the order of their IDs, which each
+	// broker chooses at random.
 	q.ServerAssignor = kmsg.StringPtr("range")
-	if len(q.SubscribedTopicNames) == 1 && q.SubscribedTopicNames[0] == g.w.topics[0] && g.percent(60) {
+	if len(q.SubscribedTopicNames) == 1 && q.SubscribedTopicNames[0] == g.state.topics[0] && g.percent(60) {
 		q.ServerAssignor = pick(g.r, nil, kmsg.StringPtr("uniform"))
 	}
 	if g.percent(15) {
@@ -73,9 +76,9 @@ func (g *gen) consumerJoin(q *kmsg.ConsumerGroupHeartbeatRequest) {
 }
 
 func (g *gen) subscribe(q *kmsg.ConsumerGroupHeartbeatRequest) {
-	q.SubscribedTopicNames = pick(g.r, g.w.topics[:1], g.w.topics, g.w.topics[1:], []string{}, []string{g.w.prefix + "none"})
+	q.SubscribedTopicNames = pick(g.r, g.state.topics[:1], g.state.topics, g.state.topics[1:], []string{}, []string{g.state.prefix + "none"})
 	if q.Version >= 1 && g.percent(12) {
-		q.SubscribedTopicRegex = kmsg.StringPtr(pick(g.r, g.w.prefix+"t.*", g.w.prefix+"t1", "", "(", "nothing"))
+		q.SubscribedTopicRegex = kmsg.StringPtr(pick(g.r, g.state.prefix+"t.*", g.state.prefix+"t1", "", "(", "nothing"))
 		if g.percent(50) {
 			q.SubscribedTopicNames = nil
 		}
@@ -86,7 +89,7 @@ func (g *gen) consumerDescribe(q *kmsg.ConsumerGroupDescribeRequest) {
 	q.Groups, q.IncludeAuthorizedOperations = []string{g.group(), g.group()}, g.percent(20)
 }
 
-// classicJoin joins with the classic protocol, mostly under an id of its own.
+// classicJoin joins with the classic protocol, usually with a member ID that the client chose.
 func (g *gen) classicJoin(q *kmsg.JoinGroupRequest) {
 	g.joinGroup(q)
 	if q.MemberID == "" && g.percent(80) {

@@ -8,10 +8,11 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// logArea writes, reads and deletes records of topics with different settings, with many damaged batches and frames.
+// logArea writes, reads and deletes records of topics with different configs, with many corrupt
+// batches and frames.
 var logArea = area{
-	name:  "log",
-	parts: 2,
+	name:       "log",
+	partitions: 2,
 	topics: map[string]map[string]string{
 		"t1":     oldRecords(),
 		"t-gzip": oldRecords("compression.type", "gzip"),
@@ -20,9 +21,9 @@ var logArea = area{
 		"t-seg":  oldRecords("segment.ms", "100", "max.message.bytes", "110"),
 		"t-time": oldRecords("message.timestamp.type", "LogAppendTime"),
 	},
-	setup: func(g *gen) []kmsg.Request { return []kmsg.Request{initProducer(nil), initProducer(nil)} },
-	spoil: 25,
-	hurt:  25,
+	setup:            func(g *gen) []kmsg.Request { return []kmsg.Request{initProducer(nil), initProducer(nil)} },
+	randomizePercent: 25,
+	mutatePercent:    25,
 	kinds: []kind{
 		on(6, (*gen).produce),
 		on(4, (*gen).fetch),
@@ -39,7 +40,8 @@ func initProducer(transaction *string) kmsg.Request {
 	return q
 }
 
-// produce sends one batch, or seldom two, of no producer or an idempotent one.
+// produce sends one batch, or rarely two, either without a producer ID or from an idempotent
+// producer.
 func (g *gen) produce(q *kmsg.ProduceRequest) {
 	q.Acks, q.TimeoutMillis = pick[int16](g.r, 1, -1, -1, -1), 5000
 	if g.percent(3) {
@@ -48,7 +50,7 @@ func (g *gen) produce(q *kmsg.ProduceRequest) {
 	for range pick(g.r, 1, 1, 1, 1, 2) {
 		t := kmsg.NewProduceRequestTopic()
 		t.Topic = g.topic()
-		t.TopicID = g.id(t.Topic)
+		t.TopicID = g.topicID(t.Topic)
 		p := kmsg.NewProduceRequestTopicPartition()
 		p.Partition = g.partition()
 		p.Records = g.batch(t.Topic, p.Partition)
@@ -57,17 +59,17 @@ func (g *gen) produce(q *kmsg.ProduceRequest) {
 	}
 }
 
-// batch is a sound one in half the cases.
-func (g *gen) batch(topic string, of int32) []byte {
+// batch returns a batch, and corrupts half of them.
+func (g *gen) batch(topic string, index int32) []byte {
 	o := partitionlog.BatchOptions{Codec: pick(g.r, 0, 0, 0, 1, 2, 3, 4)}
 	if g.percent(40) {
 		p := g.producer("idempotent")
-		o.Idempotent, o.ProducerID, o.ProducerEpoch, o.BaseSequence = true, p.id, p.epoch, g.around(p.next[partition{topic, of}])
+		o.Idempotent, o.ProducerID, o.ProducerEpoch, o.BaseSequence = true, p.id, p.epoch, g.around(p.next[partition{topic, index}])
 		o.Transactional = g.percent(5)
 	}
 	b := batchOf(g.r, o)
 	if g.percent(50) {
-		b = damage(g.r, b)
+		b = corruptBatch(g.r, b)
 	}
 	return b
 }
@@ -76,10 +78,11 @@ func (g *gen) fetch(q *kmsg.FetchRequest) {
 	q.MaxBytes, q.SessionEpoch, q.IsolationLevel = pick[int32](g.r, 1<<20, 1<<20, 200), -1, int8(g.r.IntN(2))
 	for range pick(g.r, 1, 1, 2) {
 		t := kmsg.NewFetchRequestTopic()
-		for t.Topic = g.topic(); strings.HasSuffix(t.Topic, "gzip"); { // the broker compresses there, with its own library
+		// Skip the gzip topic, because each broker compresses its records with its own library.
+		for t.Topic = g.topic(); strings.HasSuffix(t.Topic, "gzip"); {
 			t.Topic = g.topic()
 		}
-		t.TopicID = g.id(t.Topic)
+		t.TopicID = g.topicID(t.Topic)
 		for range pick(g.r, 1, 1, 2) {
 			t.Partitions = append(t.Partitions, g.fetchPartition())
 		}

@@ -2,35 +2,37 @@ package main
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// sessionsArea reads with incremental fetch sessions (KIP-227), while records come and go.
+// sessionsArea reads with incremental fetch sessions (KIP-227), while records are written and
+// deleted.
 var sessionsArea = area{
-	name:   "sessions",
-	parts:  3,
-	topics: map[string]map[string]string{"t1": oldRecords(), "t2": oldRecords()},
-	spoil:  15,
-	hurt:   5,
+	name:             "sessions",
+	partitions:       3,
+	topics:           map[string]map[string]string{"t1": oldRecords(), "t2": oldRecords()},
+	randomizePercent: 15,
+	mutatePercent:    5,
 	kinds: []kind{
 		on(12, (*gen).sessionFetch),
-		on(3, (*gen).soundProduce),
+		on(3, (*gen).validProduce),
 		on(1, (*gen).deleteRecords),
 	},
 }
 
-// sessionFetch goes on with the session, mostly; or begins, ends or mistakes one.
+// sessionFetch usually continues the session. Otherwise it starts or ends one, or sends a wrong ID
+// or epoch.
 func (g *gen) sessionFetch(q *kmsg.FetchRequest) {
 	q.MaxBytes, q.IsolationLevel = pick[int32](g.r, 1<<20, 1<<20, 1<<20, 300), 0
 	if g.percent(10) {
 		q.IsolationLevel = 1
 	}
 	q.Version = max(q.Version, 7)
-	have := g.w.session
+	session := g.state.session
 	switch {
-	case have.id == 0 || g.percent(10):
-		q.SessionID, q.SessionEpoch = pick(g.r, 0, have.id), 0
+	case session.id == 0 || g.percent(10):
+		q.SessionID, q.SessionEpoch = pick(g.r, 0, session.id), 0
 	case g.percent(80):
-		q.SessionID, q.SessionEpoch = have.id, have.epoch
+		q.SessionID, q.SessionEpoch = session.id, session.epoch
 	default:
-		q.SessionID, q.SessionEpoch = pick(g.r, have.id, have.id, have.id, 0, 1<<30), pick(g.r, -1, have.epoch+1, have.epoch-1, 0, -2)
+		q.SessionID, q.SessionEpoch = pick(g.r, session.id, session.id, session.id, 0, 1<<30), pick(g.r, -1, session.epoch+1, session.epoch-1, 0, -2)
 	}
 	topics := pick(g.r, 0, 0, 1, 1, 2)
 	if q.SessionEpoch <= 0 {
@@ -39,7 +41,7 @@ func (g *gen) sessionFetch(q *kmsg.FetchRequest) {
 	for range topics {
 		t := kmsg.NewFetchRequestTopic()
 		t.Topic = g.topic()
-		t.TopicID = g.id(t.Topic)
+		t.TopicID = g.topicID(t.Topic)
 		for range pick(g.r, 1, 2, 3) {
 			p := g.fetchPartition()
 			p.FetchOffset = g.r.Int64N(8)
@@ -50,14 +52,14 @@ func (g *gen) sessionFetch(q *kmsg.FetchRequest) {
 	for g.percent(20) {
 		t := kmsg.NewFetchRequestForgottenTopic()
 		t.Topic = g.topic()
-		t.TopicID = g.id(t.Topic)
+		t.TopicID = g.topicID(t.Topic)
 		t.Partitions = []int32{g.partition()}
 		q.ForgottenTopics = append(q.ForgottenTopics, t)
 	}
 }
 
-// soundProduce sends a batch that is right.
-func (g *gen) soundProduce(q *kmsg.ProduceRequest) {
+// validProduce sends valid batches.
+func (g *gen) validProduce(q *kmsg.ProduceRequest) {
 	g.produce(q)
 	q.TransactionID = nil
 	for i := range q.Topics {

@@ -8,13 +8,15 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// transactionsArea drives two transactional ids through every request of theirs, with epochs and ids that are now and then wrong.
+// transactionsArea sends every transactional request for two transactional IDs, sometimes with a
+// wrong epoch or producer ID.
 var transactionsArea = area{
-	name:   "transactions",
-	parts:  2,
-	topics: map[string]map[string]string{"t1": oldRecords("segment.ms", "9000000000000000"), "t2": oldRecords("segment.ms", "9000000000000000")}, // a marker of today would begin a segment
-	spoil:  15,
-	hurt:   4,
+	name:       "transactions",
+	partitions: 2,
+	// Without the large segment.ms, a marker with the current time would start a new segment.
+	topics:           map[string]map[string]string{"t1": oldRecords("segment.ms", "9000000000000000"), "t2": oldRecords("segment.ms", "9000000000000000")},
+	randomizePercent: 15,
+	mutatePercent:    4,
 	kinds: []kind{
 		on(5, (*gen).initProducerID),
 		on(6, (*gen).addPartitionsToTxn),
@@ -35,21 +37,21 @@ var transactionsArea = area{
 	},
 }
 
-// expiryArea is transactionsArea with transactions that run out of time in the pauses.
+// expiryArea is transactionsArea with transactions that time out during the pauses.
 var expiryArea = area{
-	name:   "expiry",
-	parts:  transactionsArea.parts,
-	topics: transactionsArea.topics,
-	spoil:  5,
-	pause:  1800 * time.Millisecond,
-	needs:  map[string]int{"transaction.abort.timed.out.transaction.cleanup.interval.ms": 300},
-	kinds:  transactionsArea.kinds,
+	name:             "expiry",
+	partitions:       transactionsArea.partitions,
+	topics:           transactionsArea.topics,
+	randomizePercent: 5,
+	pause:            1800 * time.Millisecond,
+	needs:            map[string]int{"transaction.abort.timed.out.transaction.cleanup.interval.ms": 300},
+	kinds:            transactionsArea.kinds,
 }
 
 func (g *gen) initProducerID(q *kmsg.InitProducerIDRequest) {
 	name := g.transaction()
 	q.TransactionalID, q.TransactionTimeoutMillis, q.ProducerID, q.ProducerEpoch = &name, 60000, -1, -1
-	if g.short {
+	if g.shortTimeouts {
 		q.TransactionTimeoutMillis = shortTimeout
 	}
 	if g.percent(30) {
@@ -85,10 +87,10 @@ func (g *gen) txnOffsetCommit(q *kmsg.TxnOffsetCommitRequest) {
 	}
 	t := kmsg.NewTxnOffsetCommitRequestTopic()
 	t.Topic = g.topic()
-	t.TopicID = g.id(t.Topic)
-	of := kmsg.NewTxnOffsetCommitRequestTopicPartition()
-	of.Partition, of.Offset, of.LeaderEpoch = g.partition(), g.r.Int64N(20), -1
-	t.Partitions = append(t.Partitions, of)
+	t.TopicID = g.topicID(t.Topic)
+	part := kmsg.NewTxnOffsetCommitRequestTopicPartition()
+	part.Partition, part.Offset, part.LeaderEpoch = g.partition(), g.r.Int64N(20), -1
+	t.Partitions = append(t.Partitions, part)
 	q.Topics = append(q.Topics, t)
 }
 
@@ -104,12 +106,12 @@ func (g *gen) transactionalProduce(q *kmsg.ProduceRequest) {
 	q.Acks, q.TimeoutMillis, q.TransactionID = -1, 5000, &name
 	t := kmsg.NewProduceRequestTopic()
 	t.Topic = g.topic()
-	t.TopicID = g.id(t.Topic)
-	of := kmsg.NewProduceRequestTopicPartition()
-	of.Partition = g.partition()
-	of.Records = batchOf(g.r, partitionlog.BatchOptions{Transactional: !g.percent(8), Idempotent: true,
-		ProducerID: p.id, ProducerEpoch: p.epoch, BaseSequence: g.around(p.next[partition{t.Topic, of.Partition}])})
-	t.Partitions = append(t.Partitions, of)
+	t.TopicID = g.topicID(t.Topic)
+	part := kmsg.NewProduceRequestTopicPartition()
+	part.Partition = g.partition()
+	part.Records = batchOf(g.r, partitionlog.BatchOptions{Transactional: !g.percent(8), Idempotent: true,
+		ProducerID: p.id, ProducerEpoch: p.epoch, BaseSequence: g.around(p.next[partition{t.Topic, part.Partition}])})
+	t.Partitions = append(t.Partitions, part)
 	q.Topics = append(q.Topics, t)
 }
 

@@ -1,13 +1,14 @@
 package main
 
-// areas are all kinds of sequences.
+// areas lists every kind of sequence.
 var areas = []*area{&logArea, &sessionsArea, &classicArea, &lifeArea, &consumerArea, &mixedArea, &transactionsArea, &expiryArea, &changesArea, &adminArea}
 
-// oldRecords are settings of topics that keep records of long ago.
+// oldRecords returns the configs of a topic that retains old records. more has further names and
+// values.
 func oldRecords(more ...string) map[string]string {
-	settings := map[string]string{"retention.ms": "-1"}
+	configs := map[string]string{"retention.ms": "-1"}
 	for i := 0; i+1 < len(more); i += 2 {
-		settings[more[i]] = more[i+1]
+		configs[more[i]] = more[i+1]
 	}
-	return settings
+	return configs
 }

@@ -25,7 +25,7 @@ const (
 	batchHeader  = 61
 )
 
-// batchOf makes a batch of one to three small records.
+// batchOf returns a batch of one to three small records.
 func batchOf(r *rand.Rand, o partitionlog.BatchOptions) []byte {
 	records := make([]partitionlog.Record, 1+r.IntN(3))
 	for i := range records {
@@ -33,22 +33,24 @@ func batchOf(r *rand.Rand, o partitionlog.BatchOptions) []byte {
 	}
 	b, err := partitionlog.BuildBatch(records, o)
 	if err != nil {
-		panic(err) // a batch of a few records can be built
+		panic(err) // a few small records always fit in a batch
 	}
 	return b
 }
 
-// oldTime is when records say they were made, long before a test, so that no clock matters.
+// oldTime is the base of the records' timestamps. It is long before any run, so that the clock does
+// not matter.
 const oldTime = 1700000000000
 
-// damage changes a batch behind its checksum's back: the checksum is right again afterwards.
-func damage(r *rand.Rand, b []byte) []byte {
+// corruptBatch changes parts of a batch, and then corrects its checksum.
+func corruptBatch(r *rand.Rand, b []byte) []byte {
 	be := binary.BigEndian
 	// The error for corrupt LZ4 and zstd data depends on the library: see DIFFERENCES.md.
 	headerOnly := partitionlog.Batch(b).Codec() >= partitionlog.CodecLZ4
 	for range pick(r, 1, 1, 2, 3) {
 		inside := atAttributes + r.IntN(len(b)-atAttributes)
-		if inside >= atProducerID && inside < atPEpoch { // a bit of another producer's id could be a real one's on one side
+		// A changed producer ID could be that of a real producer on only one broker.
+		if inside >= atProducerID && inside < atPEpoch {
 			inside = atAttributes + 1
 		}
 		if headerOnly && inside >= atCount+4 {

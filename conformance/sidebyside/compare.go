@@ -10,30 +10,30 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
-// answer is an outcome that can be compared.
-type answer struct {
-	what     string // answered, closed or silent
+// result is an outcome that has been decoded for comparison.
+type result struct {
+	status   string // responded, closed or noResponse
 	response kmsg.Response
 	tree     any
 }
 
-// read decodes an outcome as the answer to a request and names the broker's ids in it.
-func (s *side) read(o outcome, q kmsg.Request) answer {
-	if o.what != answered {
-		return answer{what: o.what}
+// read decodes an outcome as the response to q, and replaces the broker's IDs in it with names.
+func (s *side) read(o outcome, q kmsg.Request) result {
+	if o.status != responded {
+		return result{status: o.status}
 	}
 	response, err := decode(q, o.frame)
 	if err != nil {
-		return answer{what: answered, tree: &scalar{text: err.Error() + ": " + hex.EncodeToString(o.frame)}}
+		return result{status: responded, tree: &scalar{text: err.Error() + ": " + hex.EncodeToString(o.frame)}}
 	}
 	t := treeOf(response)
-	leaveOut(response.Key(), t, s.world)
-	s.names.settle(t, func(path string) bool { return ordered[at{response.Key(), path}] })
-	return answer{answered, response, t}
+	omitIgnored(response.Key(), t, s.state)
+	s.names.normalize(t, func(path string) bool { return ordered[apiField{response.Key(), path}] })
+	return result{responded, response, t}
 }
 
 func decode(q kmsg.Request, frame []byte) (response kmsg.Response, err error) {
-	defer func() { // kmsg trusts lengths in places
+	defer func() { // kmsg can panic on an invalid length
 		if x := recover(); x != nil {
 			err = fmt.Errorf("not an answer (%v)", x)
 		}
@@ -41,12 +41,13 @@ func decode(q kmsg.Request, frame []byte) (response kmsg.Response, err error) {
 	return rawclient.Decode(q, 1, frame)
 }
 
-// differ names the first place in which two answers differ and what stands there; "" if there is none.
-func differ(kafka, ours answer) (where, want, got string) {
+// firstDifference returns the path of the first difference between two results, and their values
+// there. The path is "" if they are equal.
+func firstDifference(kafka, ours result) (where, want, got string) {
 	switch {
-	case kafka.what != ours.what:
-		return "the outcome", kafka.what, ours.what
-	case kafka.what != answered:
+	case kafka.status != ours.status:
+		return "the outcome", kafka.status, ours.status
+	case kafka.status != responded:
 		return "", "", ""
 	}
 	_, m := tree.Rules{Order: tree.Sorted}.Match(kafka.tree, ours.tree, new(tree.Bindings), "answer")

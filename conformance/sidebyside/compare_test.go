@@ -11,22 +11,22 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// read gives a side's view of an answer that came over the wire.
-func (s *side) readMessage(t *testing.T, q kmsg.Request, a kmsg.Response) answer {
+// readMessage encodes a response, and reads it as if the side had received it.
+func (s *side) readMessage(t *testing.T, q kmsg.Request, a kmsg.Response) result {
 	t.Helper()
 	a.SetVersion(q.GetVersion())
 	frame := []byte{0, 0, 0, 1}
 	if a.IsFlexible() {
 		frame = append(frame, 0)
 	}
-	return s.read(outcome{answered, a.AppendTo(frame)}, q)
+	return s.read(outcome{responded, a.AppendTo(frame)}, q)
 }
 
 func sides() (kafka, ours *side) {
-	return &side{world: newWorld("p-"), names: newNames()}, &side{world: newWorld("p-"), names: newNames()}
+	return &side{state: newBrokerState("p-"), names: newNames()}, &side{state: newBrokerState("p-"), names: newNames()}
 }
 
-func joinAnswer(member, leader string, members ...string) *kmsg.JoinGroupResponse {
+func joinResponse(member, leader string, members ...string) *kmsg.JoinGroupResponse {
 	a := kmsg.NewPtrJoinGroupResponse()
 	a.MemberID, a.LeaderID = member, leader
 	for _, m := range members {
@@ -50,29 +50,29 @@ func TestIDsCompareUpToRenaming(t *testing.T) {
 		kafka, ours []kmsg.Response
 		where       string
 	}{
-		{"other ids in the same places", []kmsg.Response{joinAnswer(idA, idA), joinAnswer(idB, idA)}, []kmsg.Response{joinAnswer(idC, idC), joinAnswer(idD, idC)}, ""},
-		{"the leader is another one", []kmsg.Response{joinAnswer(idA, idA), joinAnswer(idB, idA)}, []kmsg.Response{joinAnswer(idC, idC), joinAnswer(idD, idD)}, "answer.LeaderID"},
-		{"members are in no order", []kmsg.Response{joinAnswer(idA, idA), joinAnswer(idB, idA, idA, idB)}, []kmsg.Response{joinAnswer(idC, idC), joinAnswer(idD, idC, idD, idC)}, ""},
+		{"other ids in the same places", []kmsg.Response{joinResponse(idA, idA), joinResponse(idB, idA)}, []kmsg.Response{joinResponse(idC, idC), joinResponse(idD, idC)}, ""},
+		{"the leader is another one", []kmsg.Response{joinResponse(idA, idA), joinResponse(idB, idA)}, []kmsg.Response{joinResponse(idC, idC), joinResponse(idD, idD)}, "answer.LeaderID"},
+		{"members are in no order", []kmsg.Response{joinResponse(idA, idA), joinResponse(idB, idA, idA, idB)}, []kmsg.Response{joinResponse(idC, idC), joinResponse(idD, idC, idD, idC)}, ""},
 		{
 			"new members are listed in any order before their own responses",
-			[]kmsg.Response{joinAnswer(idA, idA, idA, idB, idC), joinAnswer(idB, idA), joinAnswer(idC, idA)},
-			[]kmsg.Response{joinAnswer(idA, idA, idA, idC, idB), joinAnswer(idB, idA), joinAnswer(idC, idA)},
+			[]kmsg.Response{joinResponse(idA, idA, idA, idB, idC), joinResponse(idB, idA), joinResponse(idC, idA)},
+			[]kmsg.Response{joinResponse(idA, idA, idA, idC, idB), joinResponse(idB, idA), joinResponse(idC, idA)},
 			"",
 		},
-		{"an id of the client's is itself", []kmsg.Response{joinAnswer("m1", "m1")}, []kmsg.Response{joinAnswer("m2", "m2")}, "answer.LeaderID"},
-		{"one member more", []kmsg.Response{joinAnswer(idA, idA, idA)}, []kmsg.Response{joinAnswer(idA, idA, idA, idB)}, "answer.Members"},
+		{"an id of the client's is itself", []kmsg.Response{joinResponse("m1", "m1")}, []kmsg.Response{joinResponse("m2", "m2")}, "answer.LeaderID"},
+		{"one member more", []kmsg.Response{joinResponse(idA, idA, idA)}, []kmsg.Response{joinResponse(idA, idA, idA, idB)}, "answer.Members"},
 	} {
 		kafka, ours := sides()
 		var where string
 		for i := range tt.kafka {
 			require.Empty(t, where, tt.explanation)
-			where, _, _ = differ(kafka.readMessage(t, q, tt.kafka[i]), ours.readMessage(t, q, tt.ours[i]))
+			where, _, _ = firstDifference(kafka.readMessage(t, q, tt.kafka[i]), ours.readMessage(t, q, tt.ours[i]))
 		}
 		require.Equal(t, tt.where, where, tt.explanation)
 	}
 }
 
-func TestWhatIsLeftOut(t *testing.T) {
+func TestIgnoredFieldsAreOmitted(t *testing.T) {
 	t.Parallel()
 	kafka, ours := sides()
 	q := &kmsg.ListGroupsRequest{Version: 5}
@@ -84,11 +84,11 @@ func TestWhatIsLeftOut(t *testing.T) {
 		}
 		return a
 	}
-	where, want, got := differ(kafka.readMessage(t, q, of("p-g1", "q-g1")), ours.readMessage(t, q, of("p-g1")))
+	where, want, got := firstDifference(kafka.readMessage(t, q, of("p-g1", "q-g1")), ours.readMessage(t, q, of("p-g1")))
 	require.Empty(t, where, "%s %s: a group of another sequence, and the throttle time", want, got)
-	where, _, _ = differ(kafka.readMessage(t, q, of("q-g1")), ours.readMessage(t, q, of()))
+	where, _, _ = firstDifference(kafka.readMessage(t, q, of("q-g1")), ours.readMessage(t, q, of()))
 	require.Empty(t, where, "nothing of this sequence is left")
-	where, want, got = differ(kafka.readMessage(t, q, of("p-g1")), ours.readMessage(t, q, of("p-g2")))
+	where, want, got = firstDifference(kafka.readMessage(t, q, of("p-g1")), ours.readMessage(t, q, of("p-g2")))
 	require.Equal(t, []string{"answer.Groups[0].Group", `"p-g1"`, `"p-g2"`}, []string{where, want, got})
 }
 
@@ -101,9 +101,9 @@ func TestTextsCompareByPresence(t *testing.T) {
 		a.ErrorMessage = text
 		return a
 	}
-	where, _, _ := differ(kafka.readMessage(t, q, says(kmsg.StringPtr("so"))), ours.readMessage(t, q, says(kmsg.StringPtr("otherwise"))))
+	where, _, _ := firstDifference(kafka.readMessage(t, q, says(kmsg.StringPtr("so"))), ours.readMessage(t, q, says(kmsg.StringPtr("otherwise"))))
 	require.Empty(t, where)
-	where, _, _ = differ(kafka.readMessage(t, q, says(kmsg.StringPtr("so"))), ours.readMessage(t, q, says(nil)))
+	where, _, _ = firstDifference(kafka.readMessage(t, q, says(kmsg.StringPtr("so"))), ours.readMessage(t, q, says(nil)))
 	require.Equal(t, "answer.ErrorMessage", where)
 }
 
@@ -120,11 +120,11 @@ func TestBatchesOfAFetchCompareByField(t *testing.T) {
 		return a
 	}
 	kafka, ours := sides()
-	where, _, _ := differ(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(0, "v")))
+	where, _, _ := firstDifference(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(0, "v")))
 	require.Empty(t, where, "producer ids are each broker's own")
-	where, _, _ = differ(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(0, "w")))
+	where, _, _ = firstDifference(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(0, "w")))
 	require.Equal(t, "answer.Topics[0].Partitions[0].RecordBatches[0].Records", where)
-	where, _, _ = differ(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(7, "v")))
+	where, _, _ = firstDifference(kafka.readMessage(t, q, fetched(1000, "v")), ours.readMessage(t, q, fetched(7, "v")))
 	require.Equal(t, "answer.Topics[0].Partitions[0].RecordBatches[0].ProducerID", where, "7 is a third producer")
 }
 
@@ -132,30 +132,30 @@ func TestOutcomesDiffer(t *testing.T) {
 	t.Parallel()
 	kafka, ours := sides()
 	q := &kmsg.HeartbeatRequest{Version: 4}
-	where, want, got := differ(kafka.read(outcome{what: closed}, q), ours.read(outcome{what: silent}, q))
-	require.Equal(t, []string{"the outcome", closed, silent}, []string{where, want, got})
-	where, _, _ = differ(kafka.read(outcome{what: closed}, q), ours.read(outcome{what: closed}, q))
+	where, want, got := firstDifference(kafka.read(outcome{status: closed}, q), ours.read(outcome{status: noResponse}, q))
+	require.Equal(t, []string{"the outcome", closed, noResponse}, []string{where, want, got})
+	where, _, _ = firstDifference(kafka.read(outcome{status: closed}, q), ours.read(outcome{status: closed}, q))
 	require.Empty(t, where)
-	cut := outcome{answered, []byte{0, 0, 0, 1, 0}}
-	where, _, _ = differ(kafka.readMessage(t, q, kmsg.NewPtrHeartbeatResponse()), ours.read(cut, q))
+	cut := outcome{responded, []byte{0, 0, 0, 1, 0}}
+	where, _, _ = firstDifference(kafka.readMessage(t, q, kmsg.NewPtrHeartbeatResponse()), ours.read(cut, q))
 	require.Equal(t, "answer", where, "what can't be decoded is shown whole")
 }
 
-func TestOnPurposeIsNarrow(t *testing.T) {
+func TestIntendedDifferencesAreNarrow(t *testing.T) {
 	t.Parallel()
-	refused := kmsg.NewPtrProduceResponse()
-	refused.Topics = []kmsg.ProduceResponseTopic{{Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: 87}}}}
-	q, kafka := &kmsg.ProduceRequest{}, answer{what: silent}
-	require.NotEmpty(t, onPurpose(q, kafka, answer{answered, refused, treeOf(refused)}))
-	refused.Topics[0].Partitions[0].ErrorCode = 2
-	require.Empty(t, onPurpose(q, kafka, answer{answered, refused, treeOf(refused)}), "another code")
-	require.Empty(t, onPurpose(q, answer{what: closed}, answer{what: answered, tree: treeOf(refused)}))
+	rejected := kmsg.NewPtrProduceResponse()
+	rejected.Topics = []kmsg.ProduceResponseTopic{{Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: 87}}}}
+	q, kafka := &kmsg.ProduceRequest{}, result{status: noResponse}
+	require.NotEmpty(t, intendedDifference(q, kafka, result{responded, rejected, treeOf(rejected)}))
+	rejected.Topics[0].Partitions[0].ErrorCode = 2
+	require.Empty(t, intendedDifference(q, kafka, result{responded, rejected, treeOf(rejected)}), "another code")
+	require.Empty(t, intendedDifference(q, result{status: closed}, result{status: responded, tree: treeOf(rejected)}))
 
 	join := &kmsg.JoinGroupRequest{Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription("t")}}}
-	joined := answer{what: answered, tree: treeOf(kmsg.NewPtrJoinGroupResponse())}
-	require.Empty(t, onPurpose(join, kafka, joined))
+	joined := result{status: responded, tree: treeOf(kmsg.NewPtrJoinGroupResponse())}
+	require.Empty(t, intendedDifference(join, kafka, joined))
 	join.Protocols[0].Metadata = join.Protocols[0].Metadata[:8]
-	require.NotEmpty(t, onPurpose(join, kafka, joined))
+	require.NotEmpty(t, intendedDifference(join, kafka, joined))
 }
 
 // A recording omits these details, and in its strings "$" starts a placeholder.
@@ -177,7 +177,7 @@ func TestDetailsAreCompared(t *testing.T) {
 		q, want, got := &kmsg.JoinGroupRequest{Version: 9}, new(join), new(join)
 		tt.kafka(want)
 		tt.ours(got)
-		where, _, _ := differ(kafka.readMessage(t, q, want), ours.readMessage(t, q, got))
+		where, _, _ := firstDifference(kafka.readMessage(t, q, want), ours.readMessage(t, q, got))
 		require.Equal(t, tt.where, where)
 	}
 }
@@ -189,6 +189,6 @@ func TestEntriesAreComparedBeforeLengths(t *testing.T) {
 	q := new(kmsg.ApiVersionsRequest)
 	want := &kmsg.ApiVersionsResponse{ApiKeys: []kmsg.ApiVersionsResponseApiKey{{ApiKey: 83}, {ApiKey: 1, MaxVersion: 18}}}
 	got := &kmsg.ApiVersionsResponse{ApiKeys: []kmsg.ApiVersionsResponseApiKey{{ApiKey: 1, MaxVersion: 17}}}
-	where, _, _ := differ(kafka.readMessage(t, q, want), ours.readMessage(t, q, got))
+	where, _, _ := firstDifference(kafka.readMessage(t, q, want), ours.readMessage(t, q, got))
 	require.Equal(t, "answer.ApiKeys[0].MaxVersion", where)
 }

@@ -1,20 +1,36 @@
-// Command sidebyside sends the same random requests to a live Apache Kafka and to fakekafka, and compares the answers.
+// Command sidebyside sends the same random requests to a live Apache Kafka and to fakekafka, and
+// compares the responses. It starts fakekafka itself, with Kafka's timings.
 //
 //	conformance/apache-kafka/start.sh DIR 29092 group.consumer.assignment.interval.ms=0 &
 //	go run ./conformance/sidebyside -kafka 127.0.0.1:29092 [-areas classic,log] [-n 20] [-for 60s] [-seed 1] [-v]
 //
-// With group.min.session.timeout.ms=100 members' sessions end in the area life, and with transaction.abort.timed.out.transaction.cleanup.interval.ms=300 transactions
-// in the area expiry, which is left out else. fakekafka is started by the program itself, with Kafka's timings. An area (area_*.go) is a kind of sequence: some thirty requests on
-// the same few groups, transactions, topics or sessions, mostly sensible ones, with states, epochs and ids that earlier answers
-// gave, in random order and version. Then some fields are set to something else (fill.go) and some frames are damaged (mutate.go).
+// # Sequences and areas
 //
-// A sequence is a seed: the same seed gives the same requests, but for a number in all names, and for what the broker itself chose (ids of topics, members, producers and
-// sessions), which is put in where it belongs on each side (world.go). Answers are compared field by field, up to a consistent
-// renaming of these ids (tree.go, names.go). What differs by chance, by the clock or on purpose stands in one table (known.go).
+// A sequence is about thirty requests on the same few groups, transactions, topics or fetch sessions,
+// in random order and with random versions. Most are plausible, because they use the states, epochs
+// and IDs of earlier responses. Some then get random values in a field or two (randomize.go and
+// fill.go), and some frames are corrupted (mutate.go). sanitize.go removes what is unsafe to send.
 //
-// A difference counts when eight more runs of its sequence end with it; others are only mentioned. The sequence is then made shorter
-// while the difference stays (shrink.go), and printed (report.go): the seed, the requests decoded, the last one as hex, both answers, and
-// the first field that differs. To see it again:
+// An area (area_*.go) defines one kind of sequence. Two areas depend on further configs of Kafka:
+//
+//   - In the area "life", members' sessions expire only with group.min.session.timeout.ms=100.
+//   - In the area "expiry", transactions time out. It is skipped unless Kafka has
+//     transaction.abort.timed.out.transaction.cleanup.interval.ms=300.
+//
+// A seed determines a sequence. The same seed gives the same requests, except for a number in every
+// name, and for the IDs of topics, members, producers and sessions. Each broker chooses those IDs,
+// and its requests carry its own (state.go).
+//
+// # Comparison
+//
+// Responses are compared field by field, after a consistent renaming of the IDs (tree.go and
+// names.go). known.go lists what differs by chance, because of the clock, or by design.
+//
+// A difference counts if eight more runs of its sequence end with it, or 48 if it may depend on the
+// order of member IDs. Any other is only mentioned, as "once only". The command shortens the sequence
+// for as long as the difference remains (shrink.go). It then prints the seed, the decoded requests,
+// the last request in hex, both responses and the first field that differs (report.go). To repeat a
+// sequence:
 //
 //	go run ./conformance/sidebyside -kafka 127.0.0.1:29092 -areas classic -seed 17 -n 1 -v
 //

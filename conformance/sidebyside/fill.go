@@ -7,7 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// fill sets a value of any kind to something that its field's name lets expect (values.go), and g.odd times of a hundred to something odd.
+// fill sets a value of any type to something that suits the name of its field (values.go). With a
+// probability of g.oddPercent, it chooses an unusual value instead.
 func (g *gen) fill(v reflect.Value, name string, depth int) {
 	r := g.r
 	switch v.Kind() {
@@ -54,7 +55,7 @@ func (g *gen) fillStruct(v reflect.Value, depth int) {
 	}
 	for i := range v.NumField() {
 		f := v.Type().Field(i)
-		if !f.IsExported() || f.Name == "Version" && depth == 0 {
+		if !f.IsExported() || (f.Name == "Version" && depth == 0) {
 			continue
 		}
 		g.fill(v.Field(i), f.Name, depth+1)
@@ -71,7 +72,7 @@ func (g *gen) fillList(v reflect.Value, name string, depth int) {
 	for i := range n {
 		g.fill(s.Index(i), name, depth+1)
 		if i > 0 && g.r.IntN(5) == 0 {
-			s.Index(i).Set(s.Index(0)) // twice the same
+			s.Index(i).Set(s.Index(0)) // a duplicate
 		}
 	}
 	v.Set(s)

@@ -10,21 +10,22 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
-// step is one request of a sequence. Its seed is its own, so that it stays the same when steps before it are left out.
+// step is one request of a sequence. It has its own seed, so that removing earlier steps does not
+// change it.
 type step struct {
-	seed   uint64
-	sane   bool // without fields set to something else
-	unhurt bool // without mutations
+	seed           uint64
+	noRandomFields bool // skips randomizeFields
+	noMutations    bool // leaves the frame intact
 }
 
-// kind makes requests of one API.
+// kind generates the requests of one API.
 type kind struct {
 	weight int
 	key    int16
 	fill   func(*gen, kmsg.Request)
 }
 
-// on is a kind whose fill knows the request's type.
+// on returns the kind for the request type that fill takes.
 func on[T any, P interface {
 	*T
 	kmsg.Request
@@ -32,54 +33,56 @@ func on[T any, P interface {
 	return kind{weight, P(new(T)).Key(), func(g *gen, q kmsg.Request) { fill(g, q.(P)) }}
 }
 
-// area is a kind of sequence.
+// area defines a kind of sequence.
 type area struct {
-	name   string
-	topics map[string]map[string]string // made before the first step: settings by name
-	parts  int32                        // partitions of each
-	setup  func(*gen) []kmsg.Request    // made after that; they must be answered without error
-	kinds  []kind
-	spoil  int // percent of requests with fields set to something else
-	hurt   int // percent of frames that are damaged
-	odd    int // percent of odd values where fill invents one
-	// choose picks the API of the next request by what the brokers have told; nil: one of kinds by weight.
+	name             string
+	topics           map[string]map[string]string // created before the first step; the configs of each
+	partitions       int32                        // of each topic
+	setup            func(*gen) []kmsg.Request    // sent after that; they must succeed
+	kinds            []kind
+	randomizePercent int // share of the requests that get random values in some fields
+	mutatePercent    int // share of the frames that are corrupted
+	oddPercent       int // share of unusual values among those that fill generates
+	// choose picks the API of the next request from the earlier responses. If it is nil, one of
+	// kinds is picked by weight.
 	choose func(*gen) int16
-	pause  time.Duration // before some of the steps, in which what has a short timeout ends
-	// needs are settings, in milliseconds, that Kafka must be started with: so much or less.
+	// pause precedes some of the steps, so that short timeouts expire.
+	pause time.Duration
+	// needs has the maximum values, in milliseconds, of configs that Kafka must be started with.
 	needs map[string]int
 }
 
-// pausesAt tells whether a pause comes before the step.
+// pausesAt reports whether a pause precedes the step.
 func (a *area) pausesAt(s step) bool { return a.pause > 0 && s.seed>>8%12 == 0 }
 
-// versions are the first and last version that Kafka serves, by API.
+// versions maps each API to the first and last version that Kafka serves.
 type versions map[int16][2]int16
 
-// request makes the step's request for one broker.
-func (a *area) request(s step, w *world, served versions) (kmsg.Request, []mutation) {
-	g := &gen{r: rand.New(rand.NewPCG(s.seed, 1)), w: w, odd: a.odd, short: a.pause > 0}
+// request generates the step's request for one broker, and the mutations of its frame.
+func (a *area) request(s step, state *brokerState, served versions) (kmsg.Request, []mutation) {
+	g := &gen{r: rand.New(rand.NewPCG(s.seed, 1)), state: state, oddPercent: a.oddPercent, shortTimeouts: a.pause > 0}
 	k := a.kindOf(g)
 	q := kmsg.RequestForKey(k.key)
-	g.key = k.key
+	g.api = kmsg.Key(k.key)
 	span := served[k.key]
 	version := span[0] + int16(g.r.IntN(int(span[1]-span[0])+1))
 	if g.r.IntN(3) == 0 {
-		version = span[1] // clients mostly speak the newest
+		version = span[1] // most clients use the newest version
 	}
 	q.SetVersion(min(version, q.MaxVersion()))
 	if d, ok := q.(interface{ Default() }); ok {
 		d.Default()
 	}
 	k.fill(g, q)
-	if r := rand.New(rand.NewPCG(s.seed, 2)); r.IntN(100) < a.spoil && !s.sane {
-		(&gen{r: r, w: w, odd: 50, key: k.key}).spoil(q)
+	if r := rand.New(rand.NewPCG(s.seed, 2)); r.IntN(100) < a.randomizePercent && !s.noRandomFields {
+		(&gen{r: r, state: state, oddPercent: 50, api: g.api}).randomizeFields(q)
 	}
-	tame(q)
-	var hurt []mutation
-	if r := rand.New(rand.NewPCG(s.seed, 3)); r.IntN(100) < a.hurt && !s.unhurt && !fragile[k.key] {
-		hurt = mutationsOf(r, len(frameOf(q)))
+	sanitize(q)
+	var mutations []mutation
+	if r := rand.New(rand.NewPCG(s.seed, 3)); r.IntN(100) < a.mutatePercent && !s.noMutations && !neverMutated[k.key] {
+		mutations = mutationsOf(r, len(frameOf(q)))
 	}
-	return q, hurt
+	return q, mutations
 }
 
 func (a *area) kindOf(g *gen) kind {
@@ -93,7 +96,8 @@ func (a *area) kindOf(g *gen) kind {
 	}
 	n := g.r.IntN(total)
 	for _, k := range a.kinds {
-		if n -= k.weight; n < 0 {
+		n -= k.weight
+		if n < 0 {
 			return k
 		}
 	}
@@ -102,59 +106,62 @@ func (a *area) kindOf(g *gen) kind {
 
 func frameOf(q kmsg.Request) []byte { return rawclient.Encode("side", q, 1) }
 
-func pick[T any](r *rand.Rand, of ...T) T { return of[r.IntN(len(of))] }
+func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
 
-// gen makes the parts of a request: the same choices for both brokers, with each one's own ids.
+// gen generates the parts of a request. It makes the same choices for both brokers, but uses each
+// broker's own IDs. A change in the order of its random draws changes the requests of every seed.
 type gen struct {
-	r   *rand.Rand
-	w   *world
-	odd int
-	key int16   // the API
-	who *member // whose turn it is, where an area chooses one
-	// short timeouts end in a pause.
-	short bool
+	r          *rand.Rand
+	state      *brokerState
+	oddPercent int
+	api        kmsg.Key
+	sender     *member // the member that sends the request, in an area that chooses one
+	// shortTimeouts selects timeouts that expire during a pause.
+	shortTimeouts bool
 }
 
-// percent is true n times of a hundred.
+// percent returns true with a probability of n percent.
 func (g *gen) percent(n int) bool { return g.r.IntN(100) < n }
 
-func (g *gen) some(names ...string) string { return g.w.prefix + pick(g.r, names...) }
+// pickName returns one of the names, with the sequence's prefix.
+func (g *gen) pickName(names ...string) string { return g.state.prefix + pick(g.r, names...) }
 
-// topic is one of the sequence's topics, seldom one that isn't there.
+// topic returns one of the sequence's topics, or rarely one that does not exist.
 func (g *gen) topic() string {
 	if g.percent(4) {
-		return g.w.prefix + "none"
+		return g.state.prefix + "none"
 	}
-	return pick(g.r, g.w.topics...)
+	return pick(g.r, g.state.topics...)
 }
 
-func (g *gen) id(topic string) [16]byte {
-	if id, ok := g.w.ids[topic]; ok {
+// topicID returns the ID of a topic, or an unknown ID if the topic has none.
+func (g *gen) topicID(topic string) [16]byte {
+	if id, ok := g.state.ids[topic]; ok {
 		return id
 	}
 	return [16]byte{15: 9}
 }
 
-func (g *gen) group() string { return g.some("g1", "g1", "g1", "g2") }
+func (g *gen) group() string { return g.pickName("g1", "g1", "g1", "g2") }
 
-// transaction is a transactional id.
-func (g *gen) transaction() string { return g.some("x1", "x1", "x1", "x2") }
+// transaction returns a transactional ID.
+func (g *gen) transaction() string { return g.pickName("x1", "x1", "x1", "x2") }
 
 func (g *gen) partition() int32 { return pick[int32](g.r, 0, 0, 0, 1, 1, 1, 2, -1) }
 
-// member is one of the group's, or one that isn't known.
+// member returns one of the group's members, or sometimes an unknown one.
 func (g *gen) member(group string) member {
-	have := g.w.members[group]
+	members := g.state.members[group]
 	switch {
-	case len(have) == 0 || g.percent(4):
+	case len(members) == 0 || g.percent(4):
 		return member{id: pick(g.r, "", "unknown", "m1"), epoch: pick[int32](g.r, 0, 1, -1)}
 	case g.percent(50):
-		return *have[len(have)-1]
+		return *members[len(members)-1]
 	}
-	return *have[g.r.IntN(len(have))]
+	return *members[g.r.IntN(len(members))]
 }
 
-// around is the number or, now and then, one beside it.
+// around usually returns n, and sometimes a neighboring or special value.
 func (g *gen) around(n int32) int32 {
 	if g.percent(80) {
 		return n
@@ -164,9 +171,9 @@ func (g *gen) around(n int32) int32 {
 
 func (g *gen) instance() *string { return kmsg.StringPtr(pick(g.r, "i1", "i2")) }
 
-// producer is the transactional id's, or one that no broker gave out.
+// producer returns the producer of a transactional ID, or sometimes one that no broker has issued.
 func (g *gen) producer(name string) producer {
-	p := g.w.producers[name]
+	p := g.state.producers[name]
 	if p == nil || g.percent(3) {
 		return producer{id: pick[int64](g.r, -1, 1<<40, 1<<40+1), epoch: pick[int16](g.r, 0, 1, -1)}
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
 )
 
-// all serves every version that kmsg knows.
+// all has every version that kmsg knows.
 var all = sync.OnceValue(func() versions {
 	served := versions{}
 	for key := int16(0); key <= kmsg.MaxKey; key++ {
@@ -25,25 +25,25 @@ var all = sync.OnceValue(func() versions {
 	return served
 })
 
-// known is a world in which everything has an id, drawn from a seed.
-func known(seed uint64) *world {
+// known returns a state in which everything has an ID, derived from a seed.
+func known(seed uint64) *brokerState {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := newWorld("p-")
+	state := newBrokerState("p-")
 	for _, topic := range []string{"p-t1", "p-t2"} {
 		var id [16]byte
 		for i := range id {
 			id[i] = byte(r.IntN(256))
 		}
-		w.topics, w.ids[topic] = append(w.topics, topic), id
+		state.topics, state.ids[topic] = append(state.topics, topic), id
 	}
 	for _, name := range []string{"p-x1", "p-x2", "idempotent"} {
-		w.producers[name] = &producer{id: r.Int64N(1000), next: map[partition]int32{}}
+		state.producers[name] = &producer{id: r.Int64N(1000), next: map[partition]int32{}}
 	}
-	w.joined("p-g1", pick(r, idA, idB), nil, 3)
-	w.joined("p-g1", pick(r, idC, idD), kmsg.StringPtr("i1"), 3)
-	w.members["p-g1"][1].classic, w.members["p-g1"][1].phase = true, synced
-	w.session.id, w.session.epoch = r.Int32(), 4
-	return w
+	state.addMember("p-g1", pick(r, idA, idB), nil, 3)
+	state.addMember("p-g1", pick(r, idC, idD), kmsg.StringPtr("i1"), 3)
+	state.members["p-g1"][1].classic, state.members["p-g1"][1].phase = true, synced
+	state.session.id, state.session.epoch = r.Int32(), 4
+	return state
 }
 
 func TestASeedGivesTheSameRequests(t *testing.T) {
@@ -53,16 +53,16 @@ func TestASeedGivesTheSameRequests(t *testing.T) {
 			steps := stepsOf(a.name, seed, 100)
 			require.Equal(t, steps, stepsOf(a.name, seed, 100))
 			for _, s := range steps {
-				q, hurt := a.request(s, known(seed), all())
-				again, hurtAgain := a.request(s, known(seed), all())
+				q, mutations := a.request(s, known(seed), all())
+				again, mutationsAgain := a.request(s, known(seed), all())
 				require.Equal(t, frameOf(q), frameOf(again), "%s %d", a.name, s.seed)
-				require.Equal(t, len(hurt), len(hurtAgain))
+				require.Equal(t, len(mutations), len(mutationsAgain))
 			}
 		}
 	}
 }
 
-// The two brokers get the same request but for the ids, so the frames are of one length.
+// Both brokers get the same request except for the IDs, so the frames have the same length.
 func TestOtherIDsGiveTheSameRequest(t *testing.T) {
 	t.Parallel()
 	for _, a := range areas {
@@ -76,7 +76,7 @@ func TestOtherIDsGiveTheSameRequest(t *testing.T) {
 	}
 }
 
-func TestEveryKindIsMade(t *testing.T) {
+func TestEveryKindIsGenerated(t *testing.T) {
 	t.Parallel()
 	for _, a := range areas {
 		want, got := map[int16]bool{}, map[int16]bool{}
@@ -91,7 +91,7 @@ func TestEveryKindIsMade(t *testing.T) {
 	}
 }
 
-func TestTameRequestsAreAnsweredByKafka(t *testing.T) {
+func TestRequestsAreSanitized(t *testing.T) {
 	t.Parallel()
 	for _, a := range areas {
 		for _, s := range stepsOf(a.name, 2, 3000) {
@@ -116,7 +116,7 @@ func TestMutationsSpareIDs(t *testing.T) {
 	copy(b[30:], "fedcba9876543210")
 	for seed := range uint64(2000) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		x, y, applied := mutated(bytes.Clone(a), bytes.Clone(b), mutationsOf(r, len(a)))
+		x, y, applied := mutate(bytes.Clone(a), bytes.Clone(b), mutationsOf(r, len(a)))
 		require.Len(t, y, len(x))
 		require.Equal(t, a[4:header], x[4:header], "the header says how to read the answer")
 		require.EqualValues(t, len(x)-4, uint32(x[2])<<8|uint32(x[3]))
@@ -125,15 +125,15 @@ func TestMutationsSpareIDs(t *testing.T) {
 	}
 }
 
-func TestReadBack(t *testing.T) {
+func TestDecodeRequest(t *testing.T) {
 	t.Parallel()
 	q := kmsg.NewPtrHeartbeatRequest()
 	q.Version, q.Group, q.Generation = 4, "g", 7
 	frame := frameOf(q)
-	require.Equal(t, tree.Flat(treeOf(q)), tree.Flat(treeOf(readBack(frame, q))))
-	require.NotNil(t, readBack(append(frame, 0), q), "more than the request")
-	require.Nil(t, readBack(frame[:len(frame)-2], q))
-	require.Nil(t, readBack(frame[:header], q))
+	require.Equal(t, tree.Flat(treeOf(q)), tree.Flat(treeOf(decodeRequest(frame, q))))
+	require.NotNil(t, decodeRequest(append(frame, 0), q), "more than the request")
+	require.Nil(t, decodeRequest(frame[:len(frame)-2], q))
+	require.Nil(t, decodeRequest(frame[:header], q))
 }
 
 func TestShrink(t *testing.T) {
@@ -146,7 +146,7 @@ func TestShrink(t *testing.T) {
 		var have []uint64
 		for _, s := range with {
 			for _, n := range needs {
-				if s.seed == n && !(n == needs[1] && s.sane) {
+				if s.seed == n && !(n == needs[1] && s.noRandomFields) {
 					have = append(have, n)
 				}
 			}

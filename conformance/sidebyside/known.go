@@ -10,47 +10,50 @@ import (
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
 )
 
-// What differs between two brokers though both are right, or differs on purpose (clienttests/DIFFERENCES.md). Nothing else may stand here: a row
-// names a field of one API, or a field that means the same in all of them, and why it isn't compared.
+// This file lists what differs between two correct brokers, and what differs by design
+// (clienttests/DIFFERENCES.md). Nothing else belongs here. Each row names a field of one API, or a
+// field that means the same in all APIs, and says why it is not compared.
 
-// at is a field of an API's answers: its path, or for anyAPI its name.
-type at struct {
+// apiField is a field in an API's responses: its path, or its name for anyAPI.
+type apiField struct {
 	key  int16
 	path string
 }
 
 const anyAPI = -1
 
-// free are the fields whose values aren't compared.
-var free = map[at]string{
-	{anyAPI, "ThrottleMillis"}:                              "a quota of request_percentage counts the time of the broker's threads",
+// ignoredFields maps each field whose value is not compared to the reason.
+var ignoredFields = map[apiField]string{
+	{anyAPI, "ThrottleMillis"}:                              "a request_percentage quota counts the time of the broker's threads",
 	{anyAPI, "ClusterID"}:                                   "each cluster has its own",
-	{anyAPI, "ControllerID"}:                                "a live controller is any of the brokers",
-	{anyAPI, "Port"}:                                        "each listens on its own",
-	{anyAPI, "Host"}:                                        "each listens on its own",
-	{anyAPI, "ClientHost"}:                                  "Apache Kafka names it by what it is bound to",
-	{anyAPI, "ClientInstanceID"}:                            "drawn at random",
-	{18, "FinalizedFeaturesEpoch"}:                          "an offset in the log of the controller",
-	{35, "Dirs.Dir"}:                                        "a path of the machine",
-	{35, "Dirs.TotalBytes"}:                                 "the machine's",
-	{35, "Dirs.UsableBytes"}:                                "the machine's",
-	{35, "Dirs.Topics.Partitions.Size"}:                     "markers and the broker's own topics are written when it likes",
+	{anyAPI, "ControllerID"}:                                "a live cluster names any of its brokers",
+	{anyAPI, "Port"}:                                        "each broker has its own address",
+	{anyAPI, "Host"}:                                        "each broker has its own address",
+	{anyAPI, "ClientHost"}:                                  "it depends on the address that Apache Kafka is bound to",
+	{anyAPI, "ClientInstanceID"}:                            "it is random",
+	{18, "FinalizedFeaturesEpoch"}:                          "an offset in the controller's log",
+	{35, "Dirs.Dir"}:                                        "a path on the broker's machine",
+	{35, "Dirs.TotalBytes"}:                                 "it describes the machine's disk",
+	{35, "Dirs.UsableBytes"}:                                "it describes the machine's disk",
+	{35, "Dirs.Topics.Partitions.Size"}:                     "markers and internal topics are written at arbitrary times",
 	{32, "Resources.Configs.Documentation"}:                 "DIFFERENCES.md: the texts are Apache Kafka's own",
-	{61, "Topics.Partitions.ActiveProducers.LastTimestamp"}: "the time of a marker is the broker's clock",
+	{61, "Topics.Partitions.ActiveProducers.LastTimestamp"}: "a marker has the time of the broker's clock",
 	{65, "TransactionStates.StartTimestamp"}:                "the broker's clock",
-	{71, "SubscriptionID"}:                                  "a checksum over what is drawn at random",
+	{71, "SubscriptionID"}:                                  "a checksum of random values",
 	{71, "AcceptedCompressionTypes"}:                        "in the order of a hash table",
 	{55, "Topics.Partitions.LeaderEpoch"}:                   "how often a controller was elected",
-	{55, "Topics.Partitions.HighWatermark"}:                 "the log of the controller is its own",
-	{55, "Topics.Partitions.CurrentVoters.LogEndOffset"}:    "the log of the controller is its own",
+	{55, "Topics.Partitions.HighWatermark"}:                 "each cluster has its own controller log",
+	{55, "Topics.Partitions.CurrentVoters.LogEndOffset"}:    "each cluster has its own controller log",
 	{55, "Nodes"}:                                           "DIFFERENCES.md: there is no controller to connect to",
 }
 
-// texts are fields of which only matters whether they are null, empty or something: the wording is each one's own.
-var texts = map[string]bool{"ErrorMessage": true, "StatusMessage": true}
+// messageFields are compared only as null, empty or non-empty, because each broker has its own
+// wording.
+var messageFields = map[string]bool{"ErrorMessage": true, "StatusMessage": true}
 
-// ordered are lists whose order is a rule of the protocol. Apache Kafka sends most others in the order of a hash table.
-var ordered = map[at]bool{
+// ordered has the lists whose order the protocol defines. Apache Kafka sends most others in the
+// order of a hash table.
+var ordered = map[apiField]bool{
 	{1, "Topics"}:                                true,
 	{1, "Topics.Partitions"}:                     true,
 	{1, "Topics.Partitions.RecordBatches"}:       true,
@@ -65,8 +68,9 @@ var ordered = map[at]bool{
 	{75, "Topics.Partitions"}:                    true,
 }
 
-// listings are lists of everything that a broker has, and the field that names an entry. Those of other sequences are left out.
-var listings = map[at]string{
+// listings maps each list of a broker's resources to the field that names an entry. The entries of
+// other sequences are omitted.
+var listings = map[apiField]string{
 	{3, "Topics"}:             "Topic",
 	{16, "Groups"}:            "Group",
 	{35, "Dirs.Topics"}:       "Topic",
@@ -79,8 +83,9 @@ var listings = map[at]string{
 	{75, "Topics"}:            "Topic",
 }
 
-// internals are lists that say what stands in logs. The broker's own topics are left out: all sequences write to them.
-var internals = map[at]bool{
+// logListings are the lists that describe the contents of logs. The broker's internal topics are
+// omitted, because all sequences write to them.
+var logListings = map[apiField]bool{
 	{1, "Topics"}:  true,
 	{2, "Topics"}:  true,
 	{21, "Topics"}: true,
@@ -88,23 +93,23 @@ var internals = map[at]bool{
 	{61, "Topics"}: true,
 }
 
-// leaveOut removes what is not compared from a response.
-func leaveOut(key int16, response any, w *world) {
+// omitIgnored removes what is not compared from a response.
+func omitIgnored(key int16, response any, state *brokerState) {
 	tree.Walk(response, func(path string, v any) {
 		if o, ok := v.(*tree.Object); ok {
 			for _, name := range o.Keys {
-				o.Set(name, compared(at{key, tree.Join(path, name)}, name, o.Values[name], w))
+				o.Set(name, compared(apiField{key, tree.Join(path, name)}, name, o.Values[name], state))
 			}
 		}
 	})
 }
 
 // compared returns the part of a field's value that is compared.
-func compared(field at, name string, value any, w *world) any {
-	if free[at{anyAPI, name}] != "" || free[field] != "" {
+func compared(field apiField, name string, value any, state *brokerState) any {
+	if ignoredFields[apiField{anyAPI, name}] != "" || ignoredFields[field] != "" {
 		return &scalar{text: "*"}
 	}
-	if s, ok := value.(*scalar); ok && texts[name] && s.text != `""` {
+	if s, ok := value.(*scalar); ok && messageFields[name] && s.text != `""` {
 		return &scalar{`"..."`, s.id} // whether it ends with a member ID is still compared
 	}
 	list, ok := value.([]any)
@@ -112,16 +117,16 @@ func compared(field at, name string, value any, w *world) any {
 		return value
 	}
 	list = slices.DeleteFunc(list, func(entry any) bool {
-		if internals[field] {
+		if logListings[field] {
 			return strings.HasPrefix(nameOf(entry, "Topic"), "__")
 		}
 		if listings[field] == "" {
 			return false
 		}
 		name := nameOf(entry, listings[field])
-		foreign := name != "" && !strings.HasPrefix(name, w.prefix)
+		foreign := name != "" && !strings.HasPrefix(name, state.prefix)
 		// Apache Kafka removes the files of a deleted topic late.
-		return foreign || (field.key == int16(kmsg.DescribeLogDirs) && w.deleted[name])
+		return foreign || (field.key == int16(kmsg.DescribeLogDirs) && state.deleted[name])
 	})
 	if len(list) == 0 { // kmsg has nil for an empty list
 		return nil
@@ -141,26 +146,27 @@ func nameOf(entry any, field string) string {
 	return name
 }
 
-// onPurpose names the row of DIFFERENCES.md that two different answers fall under, "" if none does.
-func onPurpose(q kmsg.Request, kafka, ours answer) string {
+// intendedDifference returns the row of DIFFERENCES.md that covers two different results, or "" if
+// none does.
+func intendedDifference(q kmsg.Request, kafka, ours result) string {
 	switch q := q.(type) {
 	case *kmsg.ProduceRequest:
-		if kafka.what == silent && ours.what == answered && strings.Contains(ours.String(), `ErrorCode": 87,`) {
+		if kafka.status == noResponse && ours.status == responded && strings.Contains(ours.String(), `ErrorCode": 87,`) {
 			return "Produce with null record data is answered"
 		}
 	case *kmsg.AlterConfigsRequest:
-		if kafka.what == silent && ours.what == answered && strings.Contains(ours.String(), `ErrorCode": 42,`) {
+		if kafka.status == noResponse && ours.status == responded && strings.Contains(ours.String(), `ErrorCode": 42,`) {
 			return "AlterConfigs that names a resource twice is answered"
 		}
 	case *kmsg.WriteTxnMarkersRequest, *kmsg.AddPartitionsToTxnRequest:
-		if kafka.what == silent && ours.what == answered {
+		if kafka.status == noResponse && ours.status == responded {
 			return "what stands there twice, or not at all, is answered"
 		}
 	case *kmsg.JoinGroupRequest:
-		unread := func(p kmsg.JoinGroupRequestProtocol) bool {
+		undecodable := func(p kmsg.JoinGroupRequestProtocol) bool {
 			return new(kmsg.ConsumerMemberMetadata).ReadFrom(p.Metadata) != nil
 		}
-		if kafka.what == silent && ours.what == answered && slices.ContainsFunc(q.Protocols, unread) {
+		if kafka.status == noResponse && ours.status == responded && slices.ContainsFunc(q.Protocols, undecodable) {
 			return "the first JoinGroup of a consumer whose subscription can't be read is answered"
 		}
 	}

@@ -33,7 +33,7 @@ type options struct {
 	n, steps    int
 	limit       time.Duration
 	verbose     bool
-	minSession  int32 // that Kafka lets a classic member have, in milliseconds
+	minSession  int32 // the shortest session timeout that Kafka allows a classic member, in milliseconds
 }
 
 func parse(args []string) (o options, err error) {
@@ -79,24 +79,24 @@ func run(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	times, err := settingsOf(o.kafka)
+	configs, err := configsOf(o.kafka)
 	if err != nil {
 		return err
 	}
-	if min, err := strconv.Atoi(times["group.min.session.timeout.ms"]); err == nil {
-		o.minSession = int32(min)
+	if millis, err := strconv.Atoi(configs["group.min.session.timeout.ms"]); err == nil {
+		o.minSession = int32(millis)
 	}
 	o.areas = slices.DeleteFunc(o.areas, func(a *area) bool {
-		for name, most := range a.needs {
-			if has, err := strconv.Atoi(times[name]); err == nil && has > most {
-				fmt.Fprintf(out, "%s is left out: it needs a Kafka that was started with %s=%d\n", a.name, name, most)
+		for name, limit := range a.needs {
+			if value, err := strconv.Atoi(configs[name]); err == nil && value > limit {
+				fmt.Fprintf(out, "%s is left out: it needs a Kafka that was started with %s=%d\n", a.name, name, limit)
 				return true
 			}
 		}
 		return false
 	})
 	if o.ours == "" {
-		k, err := startOurs(times, fakekafka.Version(o.version))
+		k, err := startOurs(configs, fakekafka.Version(o.version))
 		if err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func run(args []string, out io.Writer) error {
 	report := &report{out: out, requests: map[string]int{}, known: map[string]int{}, found: map[string]int{}}
 	var all sync.WaitGroup
 	errs := make([]error, len(o.areas))
-	for i, a := range o.areas { // the areas side by side: most of the time is a wait
+	for i, a := range o.areas { // the areas run concurrently, because they mostly wait
 		all.Go(func() { errs[i] = (&runner{&o, a, served, report}).run(ctx) })
 	}
 	all.Wait()

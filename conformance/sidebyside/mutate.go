@@ -10,15 +10,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// mutation damages a frame. Two brokers get the same damage though the ids in their frames differ: at is where it begins, and n how many
-// bytes it changes there; a negative n counts from the end of the frame.
+// mutation corrupts a frame. Both brokers get the same corruption, although the IDs in their frames
+// differ. It changes n bytes from the position at. A negative n counts from the end of the frame.
 type mutation struct {
 	text  string
 	at, n int
 	apply func([]byte) []byte
 }
 
-// fits tells whether two frames have the same bytes where the mutation changes them, and around: half an id would be another one on each side.
+// fits reports whether two frames have the same bytes in and around the range that the mutation
+// changes. Changing part of an ID would give each broker a different request.
 func (m mutation) fits(a, b []byte) bool {
 	from, to := m.at, m.at+m.n
 	if m.n < 0 {
@@ -27,12 +28,13 @@ func (m mutation) fits(a, b []byte) bool {
 	if len(a) != len(b) || from < header || to > len(a) {
 		return false
 	}
-	const around = 8 // in an id of 16 bytes or more, two of which are seldom alike in so many
+	const around = 8 // two IDs of 16 bytes or more rarely have this many bytes in common
 	from, to = max(header, from-around), min(len(a), to+around)
 	return bytes.Equal(a[from:to], b[from:to])
 }
 
-// header is the part of a frame that no mutation touches, so that it is known how to read the answer: size, key, version, correlation id.
+// header is the length of a frame's size, key, version and correlation ID. No mutation changes
+// them, because they determine how to decode the response.
 const header = 12
 
 // mutationsOf chooses one or two mutations of a frame of n bytes.
@@ -46,22 +48,22 @@ func mutationsOf(r *rand.Rand, n int) []mutation {
 
 func mutationOf(r *rand.Rand, n int) mutation {
 	at := header + r.IntN(max(1, n-header))
-	if r.IntN(12) == 0 { // more often in the client id and at the beginning of the body
+	if r.IntN(12) == 0 { // favors the client ID and the start of the body
 		at = header + r.IntN(max(1, min(n-header, 8)))
 	}
 	value := pick[byte](r, 0, 1, 2, 0xff, 0x7f, 0x80, byte(r.IntN(256)))
 	switch r.IntN(8) {
 	case 0:
 		bit := byte(1 << r.IntN(8))
-		return put(fmt.Sprintf("flip %02x at %d", bit, at), at, 1, func(b []byte) { b[0] ^= bit })
+		return overwrite(fmt.Sprintf("flip %02x at %d", bit, at), at, 1, func(b []byte) { b[0] ^= bit })
 	case 1:
-		return put(fmt.Sprintf("set %02x at %d", value, at), at, 1, func(b []byte) { b[0] = value })
+		return overwrite(fmt.Sprintf("set %02x at %d", value, at), at, 1, func(b []byte) { b[0] = value })
 	case 2:
 		v := pick[int32](r, -1, 0, 1, math.MaxInt32, math.MinInt32, -2)
-		return put(fmt.Sprintf("int32 %d at %d", v, at), at, 4, func(b []byte) { binary.BigEndian.PutUint32(b, uint32(v)) })
+		return overwrite(fmt.Sprintf("int32 %d at %d", v, at), at, 4, func(b []byte) { binary.BigEndian.PutUint32(b, uint32(v)) })
 	case 3:
 		v := pick[int16](r, -1, 0, 1, math.MaxInt16, math.MinInt16, -2)
-		return put(fmt.Sprintf("int16 %d at %d", v, at), at, 2, func(b []byte) { binary.BigEndian.PutUint16(b, uint16(v)) })
+		return overwrite(fmt.Sprintf("int16 %d at %d", v, at), at, 2, func(b []byte) { binary.BigEndian.PutUint16(b, uint16(v)) })
 	case 4:
 		cut := 1 + r.IntN(8)
 		return mutation{fmt.Sprintf("cut %d", cut), 0, -cut, func(f []byte) []byte { return f[:len(f)-cut] }}
@@ -84,16 +86,17 @@ func mutationOf(r *rand.Rand, n int) mutation {
 	}}
 }
 
-// put is a mutation of the n bytes at a place.
-func put(text string, at, n int, change func([]byte)) mutation {
+// overwrite returns a mutation that changes the n bytes at a position.
+func overwrite(text string, at, n int, change func([]byte)) mutation {
 	return mutation{text, at, n, func(f []byte) []byte {
 		change(f[at : at+n])
 		return f
 	}}
 }
 
-// mutated applies the mutations that fit and makes the frames' sizes right again. It returns those that it applied.
-func mutated(a, b []byte, list []mutation) (_, _ []byte, applied []mutation) {
+// mutate applies the mutations that fit to both frames, and corrects the frames' sizes. It also
+// returns the mutations that it applied.
+func mutate(a, b []byte, list []mutation) (_, _ []byte, applied []mutation) {
 	for _, m := range list {
 		if m.fits(a, b) {
 			a, b = m.apply(a), m.apply(b)
@@ -105,9 +108,10 @@ func mutated(a, b []byte, list []mutation) (_, _ []byte, applied []mutation) {
 	return a, b, applied
 }
 
-// readBack decodes a damaged frame as the broker does that gets it; nil if it can't be read. What stands behind the request is ignored.
-func readBack(frame []byte, like kmsg.Request) (q kmsg.Request) {
-	defer func() { // kmsg trusts lengths in places
+// decodeRequest decodes a mutated frame as the receiving broker does, and ignores any bytes after
+// the request. It returns nil if the frame cannot be decoded.
+func decodeRequest(frame []byte, like kmsg.Request) (q kmsg.Request) {
+	defer func() { // kmsg can panic on an invalid length
 		if recover() != nil {
 			q = nil
 		}
@@ -125,7 +129,8 @@ func readBack(frame []byte, like kmsg.Request) (q kmsg.Request) {
 	}
 	q = kmsg.RequestForKey(like.Key())
 	q.SetVersion(like.GetVersion())
-	if q.ReadFrom(b) != nil || len(q.AppendTo(nil)) > len(b) { // the second: kmsg took a length for another
+	// If the request encodes to more bytes than it came from, kmsg has misread a length.
+	if q.ReadFrom(b) != nil || len(q.AppendTo(nil)) > len(b) {
 		return nil
 	}
 	return q

@@ -12,9 +12,10 @@ import (
 )
 
 var (
-	// idAtEnd is a member id that a broker made: the client's or instance's name, and a uuid.
+	// idAtEnd matches a member ID that a broker generated: the client or instance ID, and then a
+	// UUID.
 	idAtEnd = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
-	// idAlone is one that a broker made for a consumer group's member.
+	// idAlone matches a member ID that a broker generated for a consumer group.
 	idAlone = regexp.MustCompile(`^[A-Za-z0-9_-]{22}$`)
 )
 
@@ -42,8 +43,8 @@ func idOf(field string, value any) string {
 	return ""
 }
 
-// names replaces the ids that a broker chose with names in the order in which they appear. Two brokers that answer alike give the same
-// names, and an id that turns up at the wrong place is seen.
+// names replaces the IDs that a broker chose with names, in order of appearance. Brokers with
+// equivalent responses get the same names, so an ID in the wrong place shows up as a difference.
 type names struct {
 	of    map[scalar]string
 	count map[string]int // by kind
@@ -51,13 +52,13 @@ type names struct {
 
 func newNames() *names { return &names{map[scalar]string{}, map[string]int{}} }
 
-// clone is for answers that may not be the last.
+// clone returns a copy, for reading a response that a retry may replace.
 func (s *names) clone() *names { return &names{maps.Clone(s.of), maps.Clone(s.count)} }
 
-// settle names the IDs in a response. It first sorts the lists that have no order of their own,
+// normalize names the IDs in a response. It first sorts the lists that have no order of their own,
 // because the position of an ID decides its name.
-func (s *names) settle(response *tree.Object, ordered func(path string) bool) {
-	for _, k := range response.Keys { // the IDs outside of lists tell entries apart
+func (s *names) normalize(response *tree.Object, ordered func(path string) bool) {
+	for _, k := range response.Keys { // the IDs outside of lists help to sort the entries
 		s.name(response.Values[k])
 	}
 	tree.Walk(response, func(path string, v any) {

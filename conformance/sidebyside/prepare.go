@@ -9,103 +9,104 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// prepare makes the area's topics and what else its requests count on.
+// prepare creates the area's topics, and everything else that its requests rely on.
 func (s *session) prepare() (*difference, error) {
-	worlds := []*world{s.kafka.world, s.ours.world}
+	states := []*brokerState{s.kafka.state, s.ours.state}
 	create := kmsg.NewPtrCreateTopicsRequest()
 	create.Version, create.TimeoutMillis = 7, 9000
 	for _, name := range slices.Sorted(maps.Keys(s.area.topics)) {
 		t := kmsg.NewCreateTopicsRequestTopic()
-		t.Topic, t.NumPartitions, t.ReplicationFactor = s.kafka.world.prefix+name, s.area.parts, 1
-		for _, setting := range slices.Sorted(maps.Keys(s.area.topics[name])) {
-			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: setting, Value: kmsg.StringPtr(s.area.topics[name][setting])})
+		t.Topic, t.NumPartitions, t.ReplicationFactor = s.kafka.state.prefix+name, s.area.partitions, 1
+		for _, key := range slices.Sorted(maps.Keys(s.area.topics[name])) {
+			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: kmsg.StringPtr(s.area.topics[name][key])})
 		}
 		create.Topics = append(create.Topics, t)
-		for _, w := range worlds {
-			w.topics = append(w.topics, t.Topic)
+		for _, state := range states {
+			state.topics = append(state.topics, t.Topic)
 		}
 	}
-	if d, err := s.prepared(create, create); d != nil || err != nil {
+	if d, err := s.exchangeInSetup(create, create); d != nil || err != nil {
 		return d, err
 	}
-	if err := s.leaders(); err != nil {
+	if err := s.awaitLeaders(); err != nil {
 		return nil, err
 	}
-	for _, name := range []string{"g1", "g2", "c1", "e1", "x1", "x2"} { // a coordinator that loads answers nothing else
+	for _, name := range []string{"g1", "g2", "c1", "e1", "x1", "x2"} { // a coordinator serves nothing while it loads
 		find := kmsg.NewPtrFindCoordinatorRequest()
-		find.Version, find.CoordinatorKey = 3, s.kafka.world.prefix+name
+		find.Version, find.CoordinatorKey = 3, s.kafka.state.prefix+name
 		if name[0] == 'x' {
 			find.CoordinatorType = 1
 		}
-		if d, err := s.prepared(find, find); d != nil || err != nil {
+		if d, err := s.exchangeInSetup(find, find); d != nil || err != nil {
 			return d, err
 		}
 	}
 	if slices.ContainsFunc(s.area.kinds, func(k kind) bool { return k.key == int16(kmsg.ConsumerGroupHeartbeat) }) {
-		if err := s.coordinators(); err != nil {
+		if err := s.awaitCoordinators(); err != nil {
 			return nil, err
 		}
 	}
 	if s.area.setup == nil {
 		return nil, nil
 	}
-	for i := 0; ; i++ { // one after the other: each may use what the ones before have taught
-		qk, qo := s.area.setup(&gen{w: s.kafka.world}), s.area.setup(&gen{w: s.ours.world})
-		if i == len(qk) {
+	for i := 0; ; i++ { // the requests are generated again, because each may use earlier responses
+		kafkaReq, ourReq := s.area.setup(&gen{state: s.kafka.state}), s.area.setup(&gen{state: s.ours.state})
+		if i == len(kafkaReq) {
 			return nil, nil
 		}
-		if d, err := s.prepared(qk[i], qo[i]); d != nil || err != nil {
+		if d, err := s.exchangeInSetup(kafkaReq[i], ourReq[i]); d != nil || err != nil {
 			return d, err
 		}
 	}
 }
 
-// cleanUp deletes the topics again, so that a long run doesn't slow the brokers down.
+// cleanUp deletes the sequence's topics, so that a long run does not slow the brokers down.
 func (s *session) cleanUp() {
-	for _, on := range []*side{s.kafka, s.ours} {
+	for _, broker := range []*side{s.kafka, s.ours} {
 		q := kmsg.NewPtrDeleteTopicsRequest()
-		q.Version, q.TopicNames, q.TimeoutMillis = 5, slices.Sorted(maps.Keys(on.world.made)), 9000
-		if c, err := dial(on.addr); err == nil {
+		q.Version, q.TopicNames, q.TimeoutMillis = 5, slices.Sorted(maps.Keys(broker.state.created)), 9000
+		if c, err := dial(broker.addr); err == nil {
 			c.call(q)
 			c.close()
 		}
 	}
 }
 
-// prepared makes one request of the preparation.
-func (s *session) prepared(qk, qo kmsg.Request) (*difference, error) {
-	d, err := s.ask(0, qk, qo, nil)
+// exchangeInSetup sends and compares one request of the preparation.
+func (s *session) exchangeInSetup(kafkaReq, ourReq kmsg.Request) (*difference, error) {
+	d, err := s.exchange(0, kafkaReq, ourReq, nil)
 	if d != nil {
 		d.step = -1
 	}
 	return d, err
 }
 
-// leaders waits until each broker leads the partitions of the new topics: metadata is a moment ahead of that.
-func (s *session) leaders() error {
+// awaitLeaders waits until each broker leads the partitions of the new topics. Metadata names the
+// leader a moment earlier.
+func (s *session) awaitLeaders() error {
 	q := kmsg.NewPtrListOffsetsRequest()
 	q.Version, q.ReplicaID = 5, -1
-	for _, name := range s.kafka.world.topics {
+	for _, name := range s.kafka.state.topics {
 		t := kmsg.NewListOffsetsRequestTopic()
 		t.Topic = name
-		for i := range s.area.parts {
+		for i := range s.area.partitions {
 			p := kmsg.NewListOffsetsRequestTopicPartition()
 			p.Partition, p.Timestamp, p.CurrentLeaderEpoch = i, -1, -1
 			t.Partitions = append(t.Partitions, p)
 		}
 		q.Topics = append(q.Topics, t)
 	}
-	for _, on := range []*side{s.kafka, s.ours} {
+	for _, broker := range []*side{s.kafka, s.ours} {
 		for try := 0; ; try++ {
-			r, err := on.conns[0].call(q)
+			r, err := broker.conns[0].call(q)
 			if err != nil {
 				return err
 			}
-			if ready(r.(*kmsg.ListOffsetsResponse)) {
+			if allPartitionsServed(r.(*kmsg.ListOffsetsResponse)) {
 				break
 			}
 			if try == 200 {
-				return fmt.Errorf("%s: no leader for new topics", on.addr)
+				return fmt.Errorf("%s: no leader for new topics", broker.addr)
 			}
 			time.Sleep(20 * time.Millisecond)
 		}
@@ -113,16 +114,16 @@ func (s *session) leaders() error {
 	return nil
 }
 
-// coordinators waits until the coordinators of groups know the new topics, which they learn of last: until a member of a group that
-// nobody else uses is assigned all of them.
-func (s *session) coordinators() error {
-	for i := range 8 { // names that fall to all partitions of __consumer_offsets, most likely
+// awaitCoordinators waits until the group coordinators know the new topics, which they learn of
+// last. It joins otherwise unused groups until their member is assigned all the topics.
+func (s *session) awaitCoordinators() error {
+	for i := range 8 { // enough groups to be likely to cover all partitions of __consumer_offsets
 		q := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		q.Group, q.MemberID, q.RebalanceTimeoutMillis = fmt.Sprintf("probe-%s%d", s.kafka.world.prefix, i), "probe", 300000
-		q.SubscribedTopicNames, q.Topics = s.kafka.world.topics, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
-		for _, on := range []*side{s.kafka, s.ours} {
+		q.Group, q.MemberID, q.RebalanceTimeoutMillis = fmt.Sprintf("probe-%s%d", s.kafka.state.prefix, i), "probe", 300000
+		q.SubscribedTopicNames, q.Topics = s.kafka.state.topics, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+		for _, broker := range []*side{s.kafka, s.ours} {
 			for try := 0; ; try++ {
-				r, err := on.conns[0].call(q)
+				r, err := broker.conns[0].call(q)
 				if err != nil {
 					return err
 				}
@@ -130,22 +131,22 @@ func (s *session) coordinators() error {
 					break
 				}
 				if try == 200 {
-					return fmt.Errorf("%s: the coordinator of %s doesn't know new topics", on.addr, q.Group)
+					return fmt.Errorf("%s: the coordinator of %s doesn't know new topics", broker.addr, q.Group)
 				}
 				time.Sleep(20 * time.Millisecond)
 			}
 			leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 			leave.Group, leave.MemberID, leave.MemberEpoch, leave.RebalanceTimeoutMillis = q.Group, q.MemberID, -1, -1
-			on.conns[0].call(leave)
+			broker.conns[0].call(leave)
 			gone := kmsg.NewPtrDeleteGroupsRequest()
 			gone.Groups = []string{q.Group}
-			on.conns[0].call(gone)
+			broker.conns[0].call(gone)
 		}
 	}
 	return nil
 }
 
-func ready(r *kmsg.ListOffsetsResponse) bool {
+func allPartitionsServed(r *kmsg.ListOffsetsResponse) bool {
 	for _, t := range r.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode != 0 {

@@ -15,43 +15,43 @@ import (
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
 )
 
-// difference is where the brokers part.
+// difference is the first point at which the brokers disagree.
 type difference struct {
 	step             int // the last one sent; -1 in the preparation
 	request          kmsg.Request
 	frame            []byte
-	damage           []mutation
-	late             bool // the answer to an earlier request, that waited
+	mutations        []mutation
+	late             bool // the response is to an earlier, parked request
 	prefix           string
-	kafka, ours      answer
+	kafka, ours      result
 	where, want, got string
 }
 
-// key says what kind of difference it is: the same one comes again under the same key.
+// key identifies the kind of difference. A difference that recurs has the same key.
 func (d *difference) key() string {
 	return fmt.Sprintf("%s %s", kmsg.NameForKey(d.request.Key()), regexp.MustCompile(`\[\d+\]`).ReplaceAllString(d.where, "[]"))
 }
 
 func (d *difference) print() string {
 	var b strings.Builder
-	what := ""
-	for _, m := range d.damage {
-		what += "; " + m.text
+	notes := ""
+	for _, m := range d.mutations {
+		notes += "; " + m.text
 	}
 	if d.late {
-		what += "; the answer to an earlier request"
+		notes += "; the answer to an earlier request"
 	}
-	fmt.Fprintf(&b, "%s v%d%s\n  request %s\n  frame   %s\n  differs at %s: Kafka %.300s, fakekafka %.300s\n", kmsg.NameForKey(d.request.Key()), d.request.GetVersion(), what,
-		short(tree.Flat(treeOf(d.request))), hex.EncodeToString(d.frame[:min(len(d.frame), 1000)]), d.where, short(d.want), short(d.got))
-	fmt.Fprintf(&b, "  Kafka     %s\n  fakekafka %s\n", short(d.kafka.String()), short(d.ours.String()))
+	fmt.Fprintf(&b, "%s v%d%s\n  request %s\n  frame   %s\n  differs at %s: Kafka %.300s, fakekafka %.300s\n", kmsg.NameForKey(d.request.Key()), d.request.GetVersion(), notes,
+		abbreviate(tree.Flat(treeOf(d.request))), hex.EncodeToString(d.frame[:min(len(d.frame), 1000)]), d.where, abbreviate(d.want), abbreviate(d.got))
+	fmt.Fprintf(&b, "  Kafka     %s\n  fakekafka %s\n", abbreviate(d.kafka.String()), abbreviate(d.ours.String()))
 	return strings.ReplaceAll(b.String(), d.prefix, "~")
 }
 
-// repeats is a text that repeats one letter, or a zero byte, very often.
+// repeats matches a long run of one letter, or of zero bytes in hex.
 var repeats = regexp.MustCompile(`n{100,}|m{100,}|(00){40,}`)
 
-// short prints a long text so that a reader sees what it is.
-func short(s string) string {
+// abbreviate shortens the runs in a text, and truncates it if it is still too long.
+func abbreviate(s string) string {
 	s = repeats.ReplaceAllStringFunc(s, func(r string) string { return fmt.Sprintf("%s...(%d)", r[:2], len(r)) })
 	if len(s) > 1500 {
 		s = s[:1500] + "..."
@@ -59,14 +59,14 @@ func short(s string) string {
 	return s
 }
 
-// report is what the areas have to say.
+// report prints and counts the results of all areas.
 type report struct {
-	mu       sync.Mutex
-	out      io.Writer
-	requests map[string]int // compared, by area
-	known    map[string]int // differences on purpose
-	found    map[string]int // differences
-	strays   int            // differences that didn't come again
+	mu          sync.Mutex
+	out         io.Writer
+	requests    map[string]int // compared, by area
+	known       map[string]int // intended differences
+	found       map[string]int // differences
+	unconfirmed int            // differences that did not recur
 }
 
 func (r *report) line(s string) {
@@ -84,7 +84,7 @@ func (r *report) count(a *area, s *session) {
 	}
 }
 
-// seen tells whether such a difference was reported, and counts it then.
+// seen reports whether a difference with this key was already reported, and counts it if so.
 func (r *report) seen(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -95,28 +95,28 @@ func (r *report) seen(key string) bool {
 	return true
 }
 
-func (r *report) difference(a *area, seed uint64, d *difference, story []string) {
+func (r *report) difference(a *area, seed uint64, d *difference, lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.found[d.key()]++
 	fmt.Fprintf(r.out, "\nDIFFERENCE: area %s, seed %d, at %s\n", a.name, seed, d.key())
-	r.printRun(story, d)
+	r.printRun(lines, d)
 }
 
 // printRun prints the requests of a run and the difference that ended it. The caller holds r.mu.
-func (r *report) printRun(story []string, d *difference) {
-	for _, line := range story {
+func (r *report) printRun(lines []string, d *difference) {
+	for _, line := range lines {
 		fmt.Fprintln(r.out, "  |", line)
 	}
 	fmt.Fprint(r.out, d.print())
 }
 
-func (r *report) unsteady(a *area, seed uint64, d *difference, story []string) {
+func (r *report) unconfirmedDifference(a *area, seed uint64, d *difference, lines []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.strays++
+	r.unconfirmed++
 	fmt.Fprintf(r.out, "\nonce only: area %s, seed %d, at %s\n", a.name, seed, d.key())
-	r.printRun(story, d)
+	r.printRun(lines, d)
 }
 
 func (r *report) print(areas []*area) {
@@ -132,5 +132,5 @@ func (r *report) print(areas []*area) {
 	for _, key := range slices.Sorted(maps.Keys(r.found)) {
 		fmt.Fprintf(r.out, "differs: %s (%d)\n", key, r.found[key])
 	}
-	fmt.Fprintf(r.out, "%d requests, %d differences, %d that didn't come again\n", total, len(r.found), r.strays)
+	fmt.Fprintf(r.out, "%d requests, %d differences, %d that didn't come again\n", total, len(r.found), r.unconfirmed)
 }

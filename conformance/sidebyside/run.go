@@ -14,10 +14,10 @@ type runner struct {
 	*options
 	area   *area
 	served versions
-	to     *report
+	report *report
 }
 
-// run runs sequence after sequence. After a difference it goes on with the next one.
+// run runs one sequence after another. It continues after a difference.
 func (r *runner) run(ctx context.Context) error {
 	for i := 0; (r.n == 0 || i < r.n) && ctx.Err() == nil; i++ {
 		if err := r.sequence(r.seed + uint64(i)); err != nil {
@@ -39,26 +39,27 @@ func confirmations(d *difference) int {
 	return 8
 }
 
-// sequence runs that of a seed, and reports its difference; one that was found before is only counted.
+// sequence runs the sequence of a seed and reports its difference. If that difference was reported
+// before, it only counts it.
 func (r *runner) sequence(seed uint64) error {
 	steps := stepsOf(r.area.name, seed, r.steps)
 	var trace func(string)
 	if r.verbose {
-		trace = func(line string) { r.to.line(r.area.name + " " + line) }
+		trace = func(line string) { r.report.line(r.area.name + " " + line) }
 	}
 	var first []string // a difference that does not recur can only be explained from this run
-	d, err := r.once(seed, steps, func(line string) {
+	d, err := r.runOnce(seed, steps, func(line string) {
 		first = append(first, line)
 		if trace != nil {
 			trace(line)
 		}
 	})
-	if err != nil || d == nil || r.to.seen(d.key()) {
+	if err != nil || d == nil || r.report.seen(d.key()) {
 		return err
 	}
 	var last *difference
 	fails := func(steps []step) bool {
-		again, err := r.once(seed, steps, trace)
+		again, err := r.runOnce(seed, steps, trace)
 		if err != nil || again == nil || again.key() != d.key() {
 			return false
 		}
@@ -68,21 +69,21 @@ func (r *runner) sequence(seed uint64) error {
 	steps = steps[:d.step+1]
 	for range confirmations(d) {
 		if !fails(steps) {
-			r.to.unsteady(r.area, seed, d, first)
+			r.report.unconfirmedDifference(r.area, seed, d, first)
 			return nil
 		}
 	}
 	steps = shrink(steps, 60, fails)
-	var story []string
-	if again, err := r.once(seed, steps, func(line string) { story = append(story, line) }); err == nil && again != nil && again.key() == d.key() {
+	var lines []string
+	if again, err := r.runOnce(seed, steps, func(line string) { lines = append(lines, line) }); err == nil && again != nil && again.key() == d.key() {
 		last = again
 	}
-	r.to.difference(r.area, seed, last, story)
+	r.report.difference(r.area, seed, last, lines)
 	return nil
 }
 
-// once runs steps on names that nobody had before.
-func (r *runner) once(seed uint64, steps []step, trace func(string)) (*difference, error) {
+// runOnce runs the steps with names that no earlier run has used.
+func (r *runner) runOnce(seed uint64, steps []step, trace func(string)) (*difference, error) {
 	prefix := newPrefix(seed)
 	kafka, err := newSide(r.kafka, prefix)
 	if err != nil {
@@ -94,26 +95,27 @@ func (r *runner) once(seed uint64, steps []step, trace func(string)) (*differenc
 		return nil, err
 	}
 	defer ours.close()
-	kafka.world.minSession, ours.world.minSession = r.minSession, r.minSession
+	kafka.state.minSession, ours.state.minSession = r.minSession, r.minSession
 	s := &session{area: r.area, served: r.served, kafka: kafka, ours: ours, trace: trace, known: map[string]int{}}
 	d, err := s.run(steps)
 	s.cleanUp()
-	r.to.count(r.area, s)
+	r.report.count(r.area, s)
 	return d, err
 }
 
-// runs counts the runs of sequences; start is a number that another process didn't begin with.
+// runs counts the runs of sequences. start keeps their names apart from those of other processes.
 var (
 	runs  atomic.Int64
 	start = time.Now().UnixMilli()
 )
 
-// newPrefix makes names that no sequence had before. They are of one length, so that a mutation hits the same place.
+// newPrefix returns a prefix that no earlier run has used. All prefixes have the same length, so
+// that a mutation hits the same field in every run.
 func newPrefix(seed uint64) string {
 	return fmt.Sprintf("s%03d-%08d-", seed%1000, (start+runs.Add(1))%1e8)
 }
 
-// stepsOf are the steps of a seed.
+// stepsOf returns the n steps of an area's sequence for a seed.
 func stepsOf(area string, seed uint64, n int) []step {
 	mix := uint64(0)
 	for _, c := range area {

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// Two fakekafka brokers answer alike: what is taken for a difference is none of the comparison's own making.
+// Two fakekafka brokers must show no difference, so the comparison itself creates none.
 func TestOursBesideOurs(t *testing.T) {
 	t.Parallel()
 	other, err := startOurs(map[string]string{"group.min.session.timeout.ms": "100", "offsets.retention.check.interval.ms": "400",
@@ -53,7 +53,7 @@ func TestGroupReadsAreRepeatedOnBothBrokers(t *testing.T) {
 		}
 	}
 	s := &session{kafka: both[0], ours: both[1]}
-	d, err := s.ask(0, kmsg.NewPtrListGroupsRequest(), kmsg.NewPtrListGroupsRequest(), nil)
+	d, err := s.exchange(0, kmsg.NewPtrListGroupsRequest(), kmsg.NewPtrListGroupsRequest(), nil)
 	require.NoError(t, err)
 	require.Nil(t, d)
 }

@@ -25,11 +25,12 @@ func servedBy(addr string) (versions, error) {
 	return served, nil
 }
 
-// alike are settings of the broker that fakekafka is given as Kafka has them: times that are long unless one is started for lifeArea or expiryArea.
-var alike = []string{"group.min.session.timeout.ms", "offsets.retention.check.interval.ms", "transaction.abort.timed.out.transaction.cleanup.interval.ms"}
+// copiedConfigs are the broker configs that fakekafka copies from Kafka. These durations are long,
+// unless Kafka was started for lifeArea or expiryArea.
+var copiedConfigs = []string{"group.min.session.timeout.ms", "offsets.retention.check.interval.ms", "transaction.abort.timed.out.transaction.cleanup.interval.ms"}
 
-// settingsOf asks a broker for the settings that are to be alike.
-func settingsOf(addr string) (map[string]string, error) {
+// configsOf returns a broker's values of copiedConfigs.
+func configsOf(addr string) (map[string]string, error) {
 	c, err := dial(addr)
 	if err != nil {
 		return nil, err
@@ -44,7 +45,7 @@ func settingsOf(addr string) (map[string]string, error) {
 	q := kmsg.NewPtrDescribeConfigsRequest()
 	q.Version = 4
 	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ConfigNames = kmsg.ConfigResourceTypeBroker, alike
+	r.ResourceType, r.ConfigNames = kmsg.ConfigResourceTypeBroker, copiedConfigs
 	for _, b := range m.(*kmsg.MetadataResponse).Brokers {
 		r.ResourceName = strconv.Itoa(int(b.NodeID))
 	}
@@ -54,10 +55,10 @@ func settingsOf(addr string) (map[string]string, error) {
 		return nil, err
 	}
 	found := map[string]string{}
-	for _, of := range a.(*kmsg.DescribeConfigsResponse).Resources {
-		for _, setting := range of.Configs {
-			if setting.Value != nil {
-				found[setting.Name] = *setting.Value
+	for _, resource := range a.(*kmsg.DescribeConfigsResponse).Resources {
+		for _, entry := range resource.Configs {
+			if entry.Value != nil {
+				found[entry.Name] = *entry.Value
 			}
 		}
 	}

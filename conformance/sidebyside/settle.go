@@ -10,21 +10,24 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// busy are the codes of a broker that is still at something: a coordinator that loads, a transaction that ends.
+// busy matches the error codes of work in progress: a coordinator is loading, or a transaction is
+// ending.
 var busy = regexp.MustCompile(`ErrorCode": (14|15|16|51)\b`)
 
-func isBusy(a answer) bool { return busy.MatchString(a.String()) }
+func isBusy(a result) bool { return busy.MatchString(a.String()) }
 
-// passing tells whether two answers differ for now only.
-func passing(k, o answer) bool {
-	where, _, _ := differ(k, o)
+// onlyOneIsBusy reports whether two results differ while exactly one broker is busy. Such a
+// difference is temporary.
+func onlyOneIsBusy(k, o result) bool {
+	where, _, _ := firstDifference(k, o)
 	return where != "" && isBusy(k) != isBusy(o)
 }
 
-// reads are requests that Kafka's brokers answer from what they have read of the controller's log so far, or from what is committed of a coordinator's,
-// which need not be all that was answered: a JoinGroup is told its member's id before the group's record is. They change nothing, so that a
-// broker that is behind can be asked again.
-var reads = map[int16]bool{
+// laggingReads are the APIs whose responses can lag behind earlier responses on Kafka. A broker
+// serves them from the part of the controller's log that it has read, or from the committed part of
+// a coordinator's log. For example, JoinGroup returns a member ID before the group's record is
+// committed. These APIs change nothing, so their requests can be repeated.
+var laggingReads = map[int16]bool{
 	3:  true, // Metadata
 	15: true, // DescribeGroups
 	16: true, // ListGroups
@@ -44,14 +47,15 @@ func readsGroups(key int16) bool {
 	return slices.Contains([]kmsg.Key{kmsg.DescribeGroups, kmsg.ListGroups, kmsg.ConsumerGroupDescribe}, kmsg.Key(key))
 }
 
-// behind tells whether Kafka's answer may be one of a moment ago.
-func behind(key int16, k, o answer) bool {
-	where, _, _ := differ(k, o)
-	return where != "" && reads[key]
+// mayBeStale reports whether two results differ, and Kafka's may be out of date.
+func mayBeStale(key int16, k, o result) bool {
+	where, _, _ := firstDifference(k, o)
+	return where != "" && laggingReads[key]
 }
 
-// settle waits after what a broker finishes behind its answer, so that the next request finds it finished.
-func (s *session) settle(q kmsg.Request, a answer) {
+// settle waits for the work that a broker finishes after its response, so that the next request
+// sees the result.
+func (s *session) settle(q kmsg.Request, a result) {
 	switch q := q.(type) {
 	case *kmsg.EndTxnRequest:
 		s.settleTransaction(q.TransactionalID)
@@ -60,21 +64,21 @@ func (s *session) settle(q kmsg.Request, a answer) {
 			s.settleTransaction(*q.TransactionalID)
 		}
 	case *kmsg.ConsumerGroupHeartbeatRequest:
-		if q.SubscribedTopicRegex != nil && a.what == answered { // topics are matched by a thread of its own
+		if q.SubscribedTopicRegex != nil && a.status == responded { // a separate thread matches the topics
 			time.Sleep(50 * time.Millisecond)
 			describe := kmsg.NewPtrConsumerGroupDescribeRequest()
 			describe.Groups = []string{q.Group}
-			s.settleOn(describe)
+			s.awaitAgreement(describe)
 		}
 	case *kmsg.LeaveGroupRequest:
 		// If only pending members are left, Kafka ends the rebalance with a timer of 0 ms.
 		describe := kmsg.NewPtrDescribeGroupsRequest()
 		describe.Groups = []string{q.Group}
-		s.settleOn(describe)
+		s.awaitAgreement(describe)
 	case *kmsg.CreateTopicsRequest, *kmsg.DeleteTopicsRequest, *kmsg.CreatePartitionsRequest, *kmsg.AlterPartitionAssignmentsRequest:
-		s.settleTopics(slices.Sorted(maps.Keys(s.kafka.world.made)))
+		s.settleTopics(slices.Sorted(maps.Keys(s.kafka.state.created)))
 	case *kmsg.MetadataRequest:
-		if q.Version < 4 || q.AllowAutoTopicCreation { // it may have made them
+		if q.Version < 4 || q.AllowAutoTopicCreation { // it may have created the topics
 			var names []string
 			for _, t := range q.Topics {
 				if t.Topic != nil {
@@ -84,7 +88,8 @@ func (s *session) settle(q kmsg.Request, a answer) {
 			s.settleTopics(names)
 		}
 	case *kmsg.IncrementalAlterConfigsRequest, *kmsg.AlterConfigsRequest,
-		*kmsg.AlterClientQuotasRequest, *kmsg.AlterUserSCRAMCredentialsRequest: // the controller answers before the broker has read its log
+		*kmsg.AlterClientQuotasRequest, *kmsg.AlterUserSCRAMCredentialsRequest:
+		// The controller responds before the broker has read its log.
 		time.Sleep(80 * time.Millisecond)
 	case *kmsg.WriteTxnMarkersRequest:
 		time.Sleep(30 * time.Millisecond)
@@ -95,10 +100,10 @@ func (s *session) settle(q kmsg.Request, a answer) {
 func (s *session) settleTransaction(id string) {
 	q := kmsg.NewPtrDescribeTransactionsRequest()
 	q.TransactionalIDs = []string{id}
-	for _, on := range []*side{s.kafka, s.ours} {
-		c, err := dial(on.addr)
+	for _, broker := range []*side{s.kafka, s.ours} {
+		c, err := dial(broker.addr)
 		if err != nil {
-			return // the next request says so
+			return // the next request reports the failure
 		}
 		for range 80 {
 			r, err := c.call(q)
@@ -115,20 +120,22 @@ func (s *session) settleTransaction(id string) {
 	}
 }
 
-// settleTopics waits until Kafka's broker has read what its controller has done: until both brokers tell the same of these topics.
+// settleTopics waits until both brokers return the same metadata for the topics. Kafka's broker has
+// then read its controller's changes.
 func (s *session) settleTopics(names []string) {
 	q := kmsg.NewPtrMetadataRequest()
-	q.Version = 4 // the first that doesn't have to make the topics it asks for
+	q.Version = 4 // the first version that can disable the creation of topics
 	for _, name := range names {
 		q.Topics = append(q.Topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	if len(names) > 0 {
-		s.settleOn(q)
+		s.awaitAgreement(q)
 	}
 }
 
-// settleOn waits until both brokers give the same answer, for a second at most: if they don't, the next request will say so.
-func (s *session) settleOn(q kmsg.Request) {
+// awaitAgreement repeats a request until both brokers return the same response, for at most a
+// second. If they still differ, the next request reports it.
+func (s *session) awaitAgreement(q kmsg.Request) {
 	k, err := dial(s.kafka.addr)
 	if err != nil {
 		return
@@ -139,14 +146,14 @@ func (s *session) settleOn(q kmsg.Request) {
 		return
 	}
 	defer o.close()
-	namesK, namesO := s.kafka.names, s.ours.names
-	defer func() { s.kafka.names, s.ours.names = namesK, namesO }()
+	kafkaNames, ourNames := s.kafka.names, s.ours.names
+	defer func() { s.kafka.names, s.ours.names = kafkaNames, ourNames }()
 	for range 50 {
-		s.kafka.names, s.ours.names = namesK.clone(), namesO.clone()
+		s.kafka.names, s.ours.names = kafkaNames.clone(), ourNames.clone()
 		k.send(frameOf(q))
 		o.send(frameOf(q))
-		ak, ao := s.kafka.read(k.await(answerLimit), q), s.ours.read(o.await(answerLimit), q)
-		if where, _, _ := differ(ak, ao); where == "" {
+		kafkaResult, ourResult := s.kafka.read(k.await(responseTimeout), q), s.ours.read(o.await(responseTimeout), q)
+		if where, _, _ := firstDifference(kafkaResult, ourResult); where == "" {
 			return
 		}
 		time.Sleep(20 * time.Millisecond)

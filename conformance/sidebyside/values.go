@@ -7,28 +7,30 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// What fill puts into a field, by the field's name.
+// This file chooses the values for fill, by the name of the field.
 
-func (g *gen) isOdd() bool { return g.r.IntN(100) < g.odd }
+func (g *gen) isOdd() bool { return g.r.IntN(100) < g.oddPercent }
 
 func (g *gen) uuid() [16]byte {
 	switch g.r.IntN(8) {
 	case 0:
 		return [16]byte{}
 	case 1:
-		if g.key != 71 && g.key != 72 { // to them it is a client like any other, whom all sequences would be
+		// The telemetry APIs treat this ID as an ordinary client, which all sequences would share.
+		if g.api != kmsg.GetTelemetrySubscriptions && g.api != kmsg.PushTelemetry {
 			return [16]byte{15: 1}
 		}
 	case 2:
 		id := [16]byte{15: 7}
-		copy(id[:15], g.w.prefix)
+		copy(id[:15], g.state.prefix)
 		return id
 	}
-	topic := pick(g.r, g.w.topics...)
-	if g.key == 1 && strings.HasSuffix(topic, "gzip") { // Fetch: the broker compresses there, with its own library
-		topic = g.w.topics[0]
+	topic := pick(g.r, g.state.topics...)
+	// Each broker compresses the records of this topic with its own library.
+	if g.api == kmsg.Fetch && strings.HasSuffix(topic, "gzip") {
+		topic = g.state.topics[0]
 	}
-	return g.id(topic)
+	return g.topicID(topic)
 }
 
 func (g *gen) bytes() []byte {
@@ -40,22 +42,23 @@ func (g *gen) bytes() []byte {
 	case 2:
 		return []byte{0, 1, 0xff, 0xff}
 	case 3:
-		b := subscription(g.w.topics[0])
+		b := subscription(g.state.topics[0])
 		return b[:g.r.IntN(len(b))]
 	}
-	return subscription(g.w.topics...)
+	return subscription(g.state.topics...)
 }
 
-// subscription is what a classic consumer tells of itself.
+// subscription returns the metadata of a classic consumer that subscribes to the topics.
 func subscription(topics ...string) []byte {
 	m := kmsg.NewConsumerMemberMetadata()
 	m.Version, m.Topics = 1, topics
 	return m.AppendTo(nil)
 }
 
-// someProducer is the id of one that the broker knows. Odd ones are far from those a broker gives out.
+// someProducer usually returns a producer ID that the broker knows. The others are far from any
+// that a broker issues.
 func (g *gen) someProducer() int64 {
-	if p := g.w.producers[g.transaction()]; p != nil && !g.percent(20) {
+	if p := g.state.producers[g.transaction()]; p != nil && !g.percent(20) {
 		return p.id
 	}
 	return pick[int64](g.r, -1, -2, 1<<40, 1<<63-1, -1<<63)
@@ -66,7 +69,7 @@ func (g *gen) number(name string, bits int) int64 {
 	if name == "ProducerID" || name == "ProducerIDFilters" {
 		return g.someProducer()
 	}
-	if name == "TransactionTimeoutMillis" { // never one that ends while the sequence runs
+	if name == "TransactionTimeoutMillis" { // it must not expire during the sequence
 		return pick[int64](r, 60000, 900000, 900001, 0, -1)
 	}
 	if g.isOdd() && name != "NumPartitions" && name != "Count" && name != "TimeoutMillis" {
@@ -112,13 +115,13 @@ func (g *gen) number(name string, bits int) int64 {
 	return pick[int64](r, 0, 1, 2, 3, -1, 10)
 }
 
-// oddTexts are put behind the sequence's prefix, so that no other sequence has the same name: broken UTF-8 above all, which has to be read as
-// Java reads it.
+// oddTexts follow the sequence's prefix, so that no other sequence has the same name. Many are
+// invalid UTF-8, which a broker must decode as Java does.
 var oddTexts = []string{" ", "a\x00b", "\xff\xfe", "\xed\xa0\x80", "\xed\xa0", "x\xe2\x82", "\xe2\x82x", "\xf0\x9f\x98", "\xf0\x9f\x98\x80", "\xc0\x80",
 	"\xf4\x90\x80\x80", "\xf5\x80\x80\x80", "\xed\xa0\x80\xed\xb0\x80", "é", "a/b", "a b", "*", "\xf0\x80\x80\x80z", "\xe0\x80\x80", "\xc3", "\t", "\u00a0",
 	"\u2003", "\ufeff", "[", "\n", strings.Repeat("m", 5000)}
 
-// oddNames stand alone. No topic can be made under them, or it is there anyway.
+// oddNames get no prefix. Each is an invalid topic name, or names a topic that exists anyway.
 var oddNames = []string{"", "", ".", "..", "/", "__consumer_offsets", "__transaction_state", "__cluster_metadata"}
 
 func (g *gen) oddText(name string) string {
@@ -126,16 +129,17 @@ func (g *gen) oddText(name string) string {
 	case 0:
 		switch name {
 		case "Group", "Groups", "GroupID", "TransactionalID", "TransactionalIDs", "TransactionID":
-			if g.key == 8 || g.key == 28 || g.percent(50) { // OffsetCommit and TxnOffsetCommit take a group without a name
-				return g.w.prefix
+			// OffsetCommit and TxnOffsetCommit accept an empty ID, which all sequences share.
+			if g.api == kmsg.OffsetCommit || g.api == kmsg.TxnOffsetCommit || g.percent(50) {
+				return g.state.prefix
 			}
 			return ""
 		}
 		return pick(g.r, oddNames...)
-	case 1: // as long as a topic's name may be, and longer
-		return g.w.prefix + strings.Repeat("n", pick(g.r, 249, 250)-len(g.w.prefix))
+	case 1: // the maximum length of a topic name, or one more
+		return g.state.prefix + strings.Repeat("n", pick(g.r, 249, 250)-len(g.state.prefix))
 	}
-	return g.w.prefix + pick(g.r, oddTexts...)
+	return g.state.prefix + pick(g.r, oddTexts...)
 }
 
 func (g *gen) text(name string) string {
@@ -143,26 +147,26 @@ func (g *gen) text(name string) string {
 	if g.isOdd() {
 		return g.oddText(name)
 	}
-	topic := func() string { return g.some("t1", "t1", "t1", "t2", "t_a", "t.a", "new", "new2") }
+	topic := func() string { return g.pickName("t1", "t1", "t1", "t2", "t_a", "t.a", "new", "new2") }
 	switch name {
 	case "Topic", "Topics", "SubscribedTopicNames", "TopicNames":
-		if g.key == 20 { // DeleteTopics
-			return g.some("new", "new2", "new3", "t2")
+		if g.api == kmsg.DeleteTopics {
+			return g.pickName("new", "new2", "new3", "t2")
 		}
 		return topic()
 	case "Group", "Groups", "GroupID":
-		return g.some("g1", "g1", "g1", "g2", "c1", "c1", "e1", "n")
+		return g.pickName("g1", "g1", "g1", "g2", "c1", "c1", "e1", "n")
 	case "TransactionalID", "TransactionalIDs", "TransactionID", "TransactionalIDPattern":
-		return g.some("x1", "x1", "x2", "x2", "n")
+		return g.pickName("x1", "x1", "x2", "x2", "n")
 	case "MemberID":
 		if g.percent(50) {
-			return g.member(g.some("g1", "g2")).id
+			return g.member(g.pickName("g1", "g2")).id
 		}
 		return pick(r, "cm", "cm", "", "unknown", "m2")
 	case "InstanceID":
 		return pick(r, "i1", "i2")
 	case "CoordinatorKey", "CoordinatorKeys":
-		return pick(r, g.w.prefix+"g1", g.w.prefix+"c1", "a:AAAAAAAAAAAAAAAAAAAAAA:0", base64.RawURLEncoding.EncodeToString(make([]byte, 16)))
+		return pick(r, g.state.prefix+"g1", g.state.prefix+"c1", "a:AAAAAAAAAAAAAAAAAAAAAA:0", base64.RawURLEncoding.EncodeToString(make([]byte, 16)))
 	case "ProtocolType":
 		return pick(r, "consumer", "consumer", "consumer", "connect", "x")
 	case "Protocol":
@@ -174,10 +178,10 @@ func (g *gen) text(name string) string {
 	case "ServerAssignor":
 		return pick(r, "range", "uniform", "bogus")
 	case "SubscribedTopicRegex":
-		return pick(r, g.w.prefix+"t.*", "(", "[a", "a{", "(?<x>a)", "\\", "(?=a)b", "a++", "\\p{Foo}", "", "x|y")
+		return pick(r, g.state.prefix+"t.*", "(", "[a", "a{", "(?<x>a)", "\\", "(?=a)b", "a++", "\\p{Foo}", "", "x|y")
 	case "ResourceName":
-		if g.key == 32 || g.key == 33 || g.key == 44 { // the requests for settings
-			return pick(r, g.w.prefix+"t1", g.w.prefix+"t1", g.w.prefix+"g1", g.w.prefix+"new", "1", "1", "", "2", "x")
+		if g.api == kmsg.DescribeConfigs || g.api == kmsg.AlterConfigs || g.api == kmsg.IncrementalAlterConfigs {
+			return pick(r, g.state.prefix+"t1", g.state.prefix+"t1", g.state.prefix+"g1", g.state.prefix+"new", "1", "1", "", "2", "x")
 		}
 		return topic()
 	case "Name":
@@ -200,21 +204,21 @@ func (g *gen) text(name string) string {
 	case "ClientSoftwareName", "ClientSoftwareVersion":
 		return pick(r, "a", "a.b-c", "-a", "a_b", "1.0")
 	}
-	return pick(r, g.w.prefix+"s", "foo", "1")
+	return pick(r, g.state.prefix+"s", "foo", "1")
 }
 
-// name is what the field Name means to the API.
+// name returns a value for the field Name, whose meaning depends on the API.
 func (g *gen) name() string {
-	switch g.key {
-	case 11: // JoinGroup
+	switch g.api {
+	case kmsg.JoinGroup:
 		return pick(g.r, "range", "range", "roundrobin", "sticky")
-	case 57: // UpdateFeatures
+	case kmsg.UpdateFeatures:
 		return pick(g.r, "metadata.version", "group.version", "transaction.version", "kraft.version", "foo")
-	case 19, 32, 33, 44: // CreateTopics and the requests for settings
+	case kmsg.CreateTopics, kmsg.DescribeConfigs, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs:
 		return pick(g.r, "retention.ms", "cleanup.policy", "segment.bytes", "max.message.bytes", "compression.type", "min.insync.replicas",
 			"consumer.session.timeout.ms", "consumer.heartbeat.interval.ms", "interval.ms", "metrics", "match", "foo", "kafka.server.KafkaServer",
 			"leader.replication.throttled.replicas", "unclean.leader.election.enable", "remote.storage.enable", "message.timestamp.type", "flush.ms",
 			"share.session.timeout.ms", "min.cleanable.dirty.ratio", "log.cleaner.threads", "preallocate")
 	}
-	return pick(g.r, g.w.prefix+"u", g.w.prefix+"u2")
+	return pick(g.r, g.state.prefix+"u", g.state.prefix+"u2")
 }

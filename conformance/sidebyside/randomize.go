@@ -6,11 +6,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// spoil sets a field or two to something else.
-func (g *gen) spoil(q kmsg.Request) {
+// randomizeFields sets one or two fields of a request to random values.
+func (g *gen) randomizeFields(q kmsg.Request) {
 	for range pick(g.r, 1, 1, 1, 2) {
 		var leaves []leaf
-		collect(reflect.ValueOf(q).Elem(), "", true, &leaves)
+		collectLeaves(reflect.ValueOf(q).Elem(), "", true, &leaves)
 		if len(leaves) == 0 {
 			return
 		}
@@ -24,25 +24,25 @@ type leaf struct {
 	value reflect.Value
 }
 
-// collect lists every field that may be set to something else, in order.
-func collect(v reflect.Value, name string, top bool, out *[]leaf) {
+// collectLeaves appends every field that may get a random value to out, in order.
+func collectLeaves(v reflect.Value, name string, top bool, out *[]leaf) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			f := v.Type().Field(i)
-			if !f.IsExported() || top && f.Name == "Version" || steady[f.Name] {
+			if !f.IsExported() || (top && f.Name == "Version") || timeoutFields[f.Name] {
 				continue
 			}
 			if v.Field(i).Type() == reflect.TypeFor[kmsg.Tags]() {
 				continue
 			}
-			collect(v.Field(i), f.Name, false, out)
+			collectLeaves(v.Field(i), f.Name, false, out)
 		}
 	case reflect.Slice:
 		*out = append(*out, leaf{name, v})
 		if v.Type().Elem().Kind() != reflect.Uint8 {
 			for i := range v.Len() {
-				collect(v.Index(i), name, false, out)
+				collectLeaves(v.Index(i), name, false, out)
 			}
 		}
 	default:
@@ -50,8 +50,9 @@ func collect(v reflect.Value, name string, top bool, out *[]leaf) {
 	}
 }
 
-// steady are the fields that keep what they have: a short timeout would let the clock decide.
-var steady = map[string]bool{
+// timeoutFields are never randomized, because a short timeout would make the result depend on the
+// clock.
+var timeoutFields = map[string]bool{
 	"RebalanceTimeoutMillis": true,
 	"SessionTimeoutMillis":   true,
 	"MaxWaitMillis":          true,
