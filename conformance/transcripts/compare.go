@@ -11,10 +11,11 @@ import (
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
 )
 
-// errDiff marks a difference from the golden answer (and not a failure to run the step).
+// errDiff marks a difference from the recorded response, as opposed to a failure to run the step.
 type errDiff struct{ error }
 
-// check holds what became of a request to what the step wants of it: the connection closed, the time that the answer took, the answer itself.
+// check compares the outcome of a request with the step's expectations: whether the connection was
+// closed, how long the response took, and the response itself.
 func (r *runner) check(s *Step, resp kmsg.Response, took time.Duration, err error) error {
 	if s.Closed {
 		if err == errClosed {
@@ -38,7 +39,8 @@ func (r *runner) check(s *Step, resp kmsg.Response, took time.Duration, err erro
 	return r.compare(s, toJSON(resp))
 }
 
-// compare holds an answer to the one recorded; while recording it is written into the step, with placeholders for what differs from run to run.
+// compare compares a response with the recorded one. While recording, it stores the response
+// instead.
 func (r *runner) compare(s *Step, got any) error {
 	if s.OnlyMine {
 		r.keepMine(got)
@@ -48,34 +50,7 @@ func (r *runner) compare(s *Step, got any) error {
 	}
 	r.lastGot = got
 	if r.record {
-		paths := slices.Sorted(maps.Keys(s.Bind))
-		for _, p := range paths {
-			v, err := at(got, p, nil)
-			if err != nil {
-				return err
-			}
-			if err := r.env.Bind(s.Bind[p], tree.Text(v)); err != nil {
-				return err
-			}
-		}
-		gen := generalize(r.env, got)
-		for _, p := range paths {
-			var name any = s.Bind[p]
-			if _, err := at(gen, p, &name); err != nil {
-				return err
-			}
-		}
-		for _, p := range s.Any {
-			var star any = "$any"
-			if _, err := at(gen, p, &star); err != nil {
-				return err
-			}
-		}
-		if r.sc.LooseMessages {
-			gen = loosen(r.env, gen)
-		}
-		s.Expect = []byte(tree.Flat(gen))
-		return nil
+		return r.recordResponse(s, got)
 	}
 	if len(s.Expect) == 0 {
 		return nil
@@ -90,4 +65,60 @@ func (r *runner) compare(s *Step, got any) error {
 	}
 	r.env = n
 	return nil
+}
+
+// recordResponse writes a response into the step, with placeholders for the values that change
+// between runs.
+func (r *runner) recordResponse(s *Step, got any) error {
+	boundPaths := slices.Sorted(maps.Keys(s.Bind))
+	for _, path := range boundPaths {
+		v, err := valueAt(got, path)
+		if err != nil {
+			return err
+		}
+		if err := r.env.Bind(s.Bind[path], tree.Text(v)); err != nil {
+			return err
+		}
+	}
+	expect := generalize(r.env, got)
+	for _, path := range boundPaths {
+		if err := replaceAt(expect, path, s.Bind[path]); err != nil {
+			return err
+		}
+	}
+	for _, path := range s.Any {
+		if err := replaceAt(expect, path, "$any"); err != nil {
+			return err
+		}
+	}
+	if r.sc.LooseMessages {
+		expect = loosen(r.env, expect)
+	}
+	s.Expect = []byte(tree.Flat(expect))
+	return nil
+}
+
+// keepMine implements only_mine: it removes the entries of other scenarios from a response's lists.
+func (r *runner) keepMine(got any) {
+	o, ok := got.(*tree.Object)
+	if !ok {
+		return
+	}
+	mine := map[string]bool{}
+	for _, v := range r.env.Values {
+		mine[v] = true
+	}
+	for arr, key := range map[string]string{"Groups": "Group", "TransactionStates": "TransactionalID", "Topics": "Topic", "ConfigResources": "Name"} {
+		es, ok := o.Values[arr].([]any)
+		if !ok {
+			continue
+		}
+		keep := []any{}
+		for _, e := range es {
+			if eo, ok := e.(*tree.Object); ok && mine[tree.Text(eo.Values[key])] {
+				keep = append(keep, e)
+			}
+		}
+		o.Values[arr] = keep
+	}
 }

@@ -36,7 +36,7 @@ func (r *runner) deadLetters(o *tree.Object) (any, error) {
 		}
 	}
 	out := tree.NewObject()
-	out.Set("ErrorCode", num(int64(topics[0].Partitions[0].ErrorCode)))
+	out.Set("ErrorCode", num(topics[0].Partitions[0].ErrorCode))
 	out.Set("Records", letters)
 	return out, nil
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
 )
 
-// Entries that are alike are interchangeable: a set that lacks one of them is told apart at once, however many there are.
+// Equal entries are interchangeable, so a set that lacks one is rejected at once, however many
+// there are.
 func TestSetsOfEqualEntriesAreCompared(t *testing.T) {
 	t.Parallel()
 	const n = 40
@@ -37,7 +38,7 @@ func TestSetsOfEqualEntriesAreCompared(t *testing.T) {
 	}
 }
 
-// A placeholder takes the entry with which the rest matches, wherever it stands.
+// A placeholder binds to the entry that lets the rest match, at any position.
 func TestPlaceholdersInSetsAreTriedInTurn(t *testing.T) {
 	t.Parallel()
 	got := []any{"a", "b", "c"}

@@ -3,11 +3,9 @@ package main
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/conformance/internal/tree"
@@ -68,53 +66,4 @@ func loosen(e *tree.Bindings, response any) any {
 		}
 		return v
 	})
-}
-
-// at finds the value at a dotted path such as "Members[0].MemberID"; set replaces it.
-var pathRE = regexp.MustCompile(`[^.\[\]]+`)
-
-func at(j any, path string, set *any) (any, error) {
-	parts := pathRE.FindAllString(path, -1)
-	cur := j
-	for i, p := range parts {
-		last := i == len(parts)-1
-		switch x := cur.(type) {
-		case *tree.Object:
-			v, ok := x.Values[p]
-			if !ok {
-				return nil, fmt.Errorf("no %q in the response (path %s)", p, path)
-			}
-			if last && set != nil {
-				x.Values[p] = *set
-			}
-			cur = v
-		case []any:
-			if p == "*" {
-				rest := strings.Join(parts[i+1:], ".")
-				for k := range x {
-					if last {
-						if set != nil {
-							x[k] = *set
-						}
-						continue
-					}
-					if _, err := at(x[k], rest, set); err != nil {
-						return nil, err
-					}
-				}
-				return nil, nil
-			}
-			n, err := strconv.Atoi(p)
-			if err != nil || n >= len(x) {
-				return nil, fmt.Errorf("no index %q in the response (path %s)", p, path)
-			}
-			if last && set != nil {
-				x[n] = *set
-			}
-			cur = x[n]
-		default:
-			return nil, fmt.Errorf("path %s leads nowhere at %q", path, p)
-		}
-	}
-	return cur, nil
 }

@@ -19,7 +19,7 @@ type Scenario struct {
 	Blobs   map[string]json.RawMessage `json:"blobs,omitempty"`
 	Steps   []*Step                    `json:"steps"`
 
-	// LooseMessages: recorded error messages become "$msg" (any string).
+	// LooseMessages records error messages as "$msg", which matches any string.
 	LooseMessages bool `json:"loose_messages,omitempty"`
 
 	id   string // such as "admin/api-versions"
@@ -58,14 +58,15 @@ func (sc *Scenario) periodic() bool {
 	return sc.Needs["log.retention.check.interval.ms"] != "" || sc.Needs["log.cleaner.backoff.ms"] != ""
 }
 
+// A Topic is created before the first step.
 type Topic struct {
 	Name       string            `json:"name"`
 	Partitions int32             `json:"partitions"`
 	Configs    map[string]string `json:"configs,omitempty"`
 }
 
-// A Step either sends a request, awaits an earlier asynchronous one, checks that one is still
-// unanswered, drops a connection, or only waits.
+// A Step sends a request, awaits an earlier asynchronous one, checks that such a request has no
+// response yet, drops a connection, or only waits.
 type Step struct {
 	Note      string            `json:"note,omitempty"`
 	DelayMs   int               `json:"delay_ms,omitempty"`
