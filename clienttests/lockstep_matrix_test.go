@@ -154,6 +154,24 @@ func (r *matrixRun) events(kinds ...groups.EventKind) (n int) {
 	return n
 }
 
+// rejoinedWhileStable reports whether a member has given up its partitions to join a stable group. Any
+// kafka-go member can do that while it closes. A follower starts no rebalance, but no leave is deferred
+// until it has synced.
+func (r *matrixRun) rejoinedWhileStable() bool {
+	stable := false
+	for _, e := range r.g.History() {
+		switch {
+		case e.Kind == groups.EventStable:
+			stable = true
+		case e.Kind == groups.EventRebalance:
+			stable = false
+		case e.Kind == groups.EventRevoked && stable:
+			return true
+		}
+	}
+	return false
+}
+
 // await waits for exactly these members or instances, and adds the group's state to the result.
 func (r *matrixRun) await(ids ...string) {
 	r.t.Helper()
@@ -184,10 +202,11 @@ func (r *matrixRun) await(ids ...string) {
 		others := slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool {
 			return e.Kind != groups.EventRebalance || strings.HasSuffix(e.Cause, "the leader, joined again")
 		})
-		switch rejoined := len(others) < r.events(groups.EventRebalance); {
+		rejoined := len(others) < r.events(groups.EventRebalance) || r.rejoinedWhileStable()
+		switch {
 		case r.size == 1:
 			fmt.Fprintf(&r.result, "%d rebalances for a join or leave\n", len(others))
-		case !rejoined: // otherwise the leader's rebalance may have separated the leaves of its instance
+		case !rejoined: // otherwise that join may have separated the leaves of its instance
 			require.Len(r.t, others, 1+r.steps)
 		}
 		return
