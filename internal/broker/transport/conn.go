@@ -49,7 +49,8 @@ type Conn struct {
 	aheadChan chan Frame // reused for ahead; empty between uses
 	reader    atomic.Int32
 
-	lastArrival time.Time // see passVirtualTime
+	lastArrival time.Time    // see passVirtualTime
+	arrivals    atomic.Int64 // the requests so far, with the tag faketime
 
 	cost int // the part of the decoding budget that the current request holds
 
@@ -90,6 +91,7 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 		faketime.NoteConnection()
 	}
 	c.input.init(nc, n.set.Loop.Notify)
+	c.exposeInput()
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
 	if guard := n.set.Meta.Guard; guard != nil {
 		c.frames.Reserve = guard.Reserve

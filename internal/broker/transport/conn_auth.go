@@ -115,7 +115,7 @@ func (c *Conn) frameError(bad *wire.FrameError) error {
 func (c *Conn) WriteRaw(payload []byte) error {
 	frame := append(binary.BigEndian.AppendUint32(nil, uint32(len(payload))), payload...)
 	if c.sendQueue != nil || c.server.link.slow() {
-		return c.enqueue(frame)
+		return c.enqueue(noTurn, frame)
 	}
 	_, err := c.out.Write(frame)
 	return err

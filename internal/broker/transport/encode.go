@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"sync"
 
@@ -36,8 +37,7 @@ func (c *Conn) write(a protocol.Response) error {
 		buf := bufferPool.Get().(*[]byte)
 		var err error
 		if *buf, err = c.encode((*buf)[:0], a); err == nil {
-			faketime.NoteTransfer(len(*buf))
-			_, err = c.out.Write(*buf)
+			err = c.writeFrame(c.currentTurn(), c.out, *buf)
 		}
 		if cap(*buf) <= maxPooledBytes {
 			bufferPool.Put(buf)
@@ -59,8 +59,24 @@ func (c *Conn) encode(dst []byte, resp kmsg.Response) ([]byte, error) {
 	return dst, nil
 }
 
+// writeFrame writes an encoded response to out.
+func (c *Conn) writeFrame(t turn, out io.Writer, frame []byte) error {
+	rest, err := c.awaitTurn(t, out, frame)
+	if err != nil {
+		return err
+	}
+	faketime.NoteTransfer(len(rest))
+	_, err = out.Write(rest)
+	return err
+}
+
 func (c *Conn) writeParts(parts net.Buffers) error {
 	if faketime.Enabled {
+		rest, err := c.awaitTurn(c.currentTurn(), c.out, parts[0])
+		if err != nil {
+			return err
+		}
+		parts[0] = rest
 		size := 0
 		for _, part := range parts {
 			size += len(part)

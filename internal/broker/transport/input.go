@@ -38,6 +38,8 @@ type source interface {
 	read(b []byte) (int, error)
 	// readable reports whether unread bytes are queued.
 	readable() bool
+	// unread returns their number. See sockets.Unread for other systems than Linux.
+	unread() int
 }
 
 func (in *input) init(raw net.Conn, changed func()) {
@@ -60,6 +62,9 @@ func (in *input) Read(b []byte) (int, error) {
 	faketime.NoteTransfer(n)
 	return n, err
 }
+
+// arrived returns the number of bytes that have come from the client, including the unread ones.
+func (in *input) arrived() int64 { return in.bytes.Load() + int64(in.source.unread()) }
 
 func (in *input) setBuffered(buffered bool) (was bool) {
 	in.mu.Lock()
@@ -151,6 +156,7 @@ func (s memorySource) read(b []byte) (int, error) {
 }
 
 func (s memorySource) readable() bool { return s.conn.Readable() }
+func (s memorySource) unread() int    { return s.conn.Unread() }
 
 // opaqueSource is a connection whose queue cannot be inspected. Its bytes count once they are read.
 type opaqueSource struct {
@@ -167,3 +173,4 @@ func (s opaqueSource) read(b []byte) (int, error) {
 }
 
 func (opaqueSource) readable() bool { return false }
+func (opaqueSource) unread() int    { return 0 }

@@ -7,13 +7,16 @@ import (
 	"net"
 	"os"
 	"syscall"
+
+	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
 // socketSource reads a non-blocking socket with the same system calls as net.Conn.Read, but
 // holds input.mu during each of them.
 type socketSource struct {
-	in  *input
-	raw syscall.RawConn
+	in     *input
+	socket syscall.Conn
+	raw    syscall.RawConn
 
 	// The method value, argument and results of tryRead. As fields they need no allocation.
 	try func(fd uintptr) bool
@@ -25,7 +28,7 @@ type socketSource struct {
 func newSocketSource(in *input, nc net.Conn) source {
 	if sc, ok := nc.(syscall.Conn); ok {
 		if raw, err := sc.SyscallConn(); err == nil {
-			s := &socketSource{in: in, raw: raw}
+			s := &socketSource{in: in, socket: sc, raw: raw}
 			s.try = s.tryRead
 			return s
 		}
@@ -70,3 +73,5 @@ func (s *socketSource) readable() (queued bool) {
 	})
 	return queued
 }
+
+func (s *socketSource) unread() int { return sockets.Unread(s.socket) }

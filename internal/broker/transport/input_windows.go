@@ -37,3 +37,4 @@ func (s socketSource) read(b []byte) (int, error) {
 }
 
 func (s socketSource) readable() bool { return sockets.HasUnread(s.socket) }
+func (s socketSource) unread() int    { return sockets.Unread(s.socket) }

@@ -14,7 +14,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
 // link simulates the network in front of a broker: the latency of responses, and the bandwidth in
@@ -101,8 +100,9 @@ type sendQueue struct {
 const maxQueuedBytes = 16 << 20
 
 type delayedResponse struct {
-	b  []byte
-	at time.Time
+	b    []byte
+	at   time.Time
+	turn turn
 }
 
 // send queues a response for delayed delivery. To keep their order, all later responses of the
@@ -124,11 +124,11 @@ func (c *Conn) send(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: unexpected response type %T", a))
 	}
-	return c.enqueue(b)
+	return c.enqueue(c.currentTurn(), b)
 }
 
 // enqueue adds an encoded frame to the send queue.
-func (c *Conn) enqueue(b []byte) error {
+func (c *Conn) enqueue(t turn, b []byte) error {
 	if c.sendQueue == nil {
 		u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
 		out := c.out // the goroutine can outlive releaseBuffers
@@ -138,7 +138,7 @@ func (c *Conn) enqueue(b []byte) error {
 		c.sendQueue = u
 	}
 	u := c.sendQueue
-	for !u.put(delayedResponse{b, time.Now().Add(time.Duration(c.server.link.latency.Load()))}) {
+	for !u.put(delayedResponse{b: b, at: time.Now().Add(c.Latency()), turn: t}) {
 		select {
 		case <-u.room:
 		case <-c.done:
@@ -191,8 +191,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
-			faketime.NoteTransfer(len(d.b))
-			if _, err := out.Write(d.b); err != nil {
+			if err := c.writeFrame(d.turn, out, d.b); err != nil {
 				c.Close(err.Error())
 				return
 			}

@@ -63,7 +63,8 @@ type Servers struct {
 	decoding  *budget
 	givenUp   givenUp
 	connIDs   atomic.Uint64
-	usesTCP   atomic.Bool // a listener or a connection has been a socket of the operating system
+	turns     atomic.Int64 // see sleepAlone
+	usesTCP   atomic.Bool  // a listener or a connection has been a socket of the operating system
 
 	membership      chan struct{} // see LockMembership
 	firstID, lastID int32         // lastID is the highest so far, including removed brokers

@@ -15,6 +15,7 @@ func (c *Conn) passVirtualTime() {
 	if !faketime.Enabled {
 		return
 	}
+	c.arrivals.Add(1)
 	if followsLongPoll := c.header.Key == wire.Fetch && time.Since(c.lastArrival) >= longPoll; !followsLongPoll {
 		faketime.Latency()
 	}

@@ -30,6 +30,12 @@ var lastConnVersions = map[wire.Key]int16{
 	wire.OffsetCommit: 2, wire.OffsetFetch: 1,
 }
 
+// connMaySend reports whether kafka-go's Conn can send a request with this header.
+func connMaySend(key wire.Key, version int16, clientID string) bool {
+	last, ok := lastConnVersions[key]
+	return ok && version <= last && clientID != ""
+}
+
 // ObserveHeader records the header of a request, and reports whether IdleTimeout has changed.
 //
 // A Transport begins with ApiVersions v0. So does a Conn, which has no idle timeout, but a Conn
@@ -43,8 +49,7 @@ func (p *Profile) ObserveHeader(key wire.Key, version int16, clientID string) (c
 			p.pooling = maybePooled
 		}
 	case maybePooled:
-		last, connSends := lastConnVersions[key]
-		if key != wire.ApiVersions && (clientID == "" || !connSends || version > last) {
+		if key != wire.ApiVersions && !connMaySend(key, version, clientID) {
 			p.pooling = pooled
 			return true
 		}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // A client without a software name is recognized by the versions and the shapes of its requests.
@@ -98,6 +100,11 @@ func (p *Profile) WaitInRealTime(asked time.Duration) time.Duration {
 		return 750 * time.Millisecond
 	}
 	return asked
+}
+
+// MayBeConn reports whether a request may come from kafka-go's Conn, which goroutines can share.
+func (p *Profile) MayBeConn(key wire.Key, version int16, clientID string) bool {
+	return p.Software == "" && connMaySend(key, version, clientID)
 }
 
 // FetchesAgain reports whether the client follows an empty response with another fetch. A group

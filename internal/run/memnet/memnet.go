@@ -66,9 +66,9 @@ func (n *Network) DialContext(ctx context.Context, addr string) (net.Conn, error
 	if l == nil {
 		return nil, &net.OpError{Op: "dial", Net: "memory", Addr: address(addr), Err: syscall.ECONNREFUSED}
 	}
-	up, down := newPipe(), newPipe()
-	client := &Conn{in: down, out: up, local: from, remote: l.addr}
-	server := &Conn{in: up, out: down, local: l.addr, remote: from}
+	client, server := Pipe()
+	client.local, client.remote = from, l.addr
+	server.local, server.remote = l.addr, from
 	select {
 	case l.accepts <- server:
 		return client, nil
@@ -132,6 +132,12 @@ type Conn struct {
 	local, remote address
 }
 
+// Pipe returns both ends of a connection without addresses.
+func Pipe() (*Conn, *Conn) {
+	up, down := newPipe(), newPipe()
+	return &Conn{in: down, out: up}, &Conn{in: up, out: down}
+}
+
 func (c *Conn) Read(b []byte) (int, error)  { return c.in.read(b) }
 func (c *Conn) Write(b []byte) (int, error) { return c.out.write(b) }
 
@@ -157,10 +163,13 @@ func (c *Conn) PeerClosed() bool {
 }
 
 // Readable reports whether unread bytes are queued.
-func (c *Conn) Readable() bool {
+func (c *Conn) Readable() bool { return c.Unread() > 0 }
+
+// Unread returns the number of queued bytes.
+func (c *Conn) Unread() int {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
-	return c.in.at < len(c.in.buf)
+	return len(c.in.buf) - c.in.at
 }
 
 // WaitReadable blocks until unread bytes are queued, or returns the error that Read would.
