@@ -11,17 +11,30 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
+// idleAwaitsStep needs a process that counts as starting, so that Idle fails and lists all that it
+// waits for.
+func idleAwaitsStep(t *testing.T, k *fakekafka.Cluster) bool {
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+	defer cancel()
+	return strings.Contains(k.Idle(ctx).Error(), "has not finished the step")
+}
+
+func TestIdleWaitsAfterAnUnacknowledgedWrite(t *testing.T) {
+	// An OP_MSG of MongoDB with the flag moreToCome.
+	write := "\x32\x00\x00\x00" + "\x01\x00\x00\x00" + "\x00\x00\x00\x00" + "\xdd\x07\x00\x00" + "\x02\x00\x00\x00" + strings.Repeat("\x00", 30)
+
+	h := start(t, fakekafka.WaitLimit(time.Hour))
+	client, server := connect(t, h)
+	pass(t, client, server, write)
+	require.True(t, idleAwaitsStep(t, h.k))
+}
+
 func TestIdleDoesNotWaitForACommandWithoutAResponse(t *testing.T) {
 	const closeStatement, query = "\x05\x00\x00\x00\x19\x01\x00\x00\x00", "\x05\x00\x00\x00\x03DO 1"
 	login := "\x22\x00\x00\x01\x00\x02" + strings.Repeat("\x00", 32)
 
 	h := start(t, fakekafka.WaitLimit(time.Hour))
-	// The process always counts as starting, so Idle fails and lists all that it waits for.
-	awaitsStep := func() bool {
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
-		defer cancel()
-		return strings.Contains(h.k.Idle(ctx).Error(), "has not finished the step")
-	}
+	awaitsStep := func() bool { return idleAwaitsStep(t, h.k) }
 	client, server := connect(t, h)
 	pass(t, client, server, login)
 	pass(t, server, client, "ok")

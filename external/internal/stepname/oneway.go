@@ -14,18 +14,14 @@ const (
 	// The capabilities in a client's login. TLS, zlib and zstd each hide the later packets.
 	mysqlProtocol41 = 1 << 9
 	mysqlOpaque     = 1<<11 | 1<<5 | 1<<26
-
-	mongoHead       = 20 // the length, two IDs, the opcode, and the flags of OP_MSG
-	mongoQuery      = 2004
-	mongoMessage    = 2013
-	mongoMoreToCome = 1 << 1
 )
 
-// OneWay follows the bytes that a client sends, to find the commands that have no response: MySQL's
-// COM_STMT_CLOSE, and MongoDB's OP_MSG with the flag moreToCome. It has no effect on the names of
-// steps. Its zero value is ready for use.
+// OneWay follows the bytes that a client sends, to find MySQL's COM_STMT_CLOSE, which has neither a
+// response nor an effect that a test could wait for. It does not change the names of steps. Its zero
+// value is ready for use.
 //
-// COM_STMT_SEND_LONG_DATA does not count, because it is a part of the execution that follows it.
+// COM_STMT_SEND_LONG_DATA does not count, because it is a part of the execution that follows it. Nor
+// does an unacknowledged write of MongoDB, because the server needs time to store it.
 type OneWay struct {
 	stream   Stream
 	inHead   bool // the kind of the current message is not known yet
@@ -47,19 +43,15 @@ func (o *OneWay) Feed(data []byte) (mayRespond, isComplete bool) {
 }
 
 func (o *OneWay) detect(head []byte) {
-	word := func(at int) uint32 { return binary.LittleEndian.Uint32(head[at:]) }
 	const mysqlFiller = 13 // the offset of a login's reserved bytes
 	isLogin := head[3] == 1 && len(bytes.Trim(head[mysqlFiller:], "\x00")) == 0
-	isMongo := word(8) == 0 && (word(12) == mongoQuery || word(12) == mongoMessage)
-	switch {
-	case isLogin && word(4)&(mysqlProtocol41|mysqlOpaque) == mysqlProtocol41:
-		o.stream.read(mysqlHeader, o.mysqlPacket)
-		o.skipRest(mysqlHeader+mysqlLength(head)-firstHead, false)
-	case isMongo:
-		o.mongoMessage(head)
-	default:
+	capabilities := binary.LittleEndian.Uint32(head[mysqlHeader:])
+	if !isLogin || capabilities&(mysqlProtocol41|mysqlOpaque) != mysqlProtocol41 {
 		o.stream.giveUp()
+		return
 	}
+	o.stream.read(mysqlHeader, o.mysqlPacket)
+	o.skipRest(mysqlHeader+mysqlLength(head)-firstHead, false)
 }
 
 func mysqlLength(head []byte) int64 { return int64(binary.LittleEndian.Uint32(head) & 0xffffff) }
@@ -75,12 +67,6 @@ func (o *OneWay) mysqlPacket(head []byte) {
 		o.stream.read(mysqlHeader, o.mysqlPacket)
 		o.skipRest(0, body[0] == mysqlCloseStatement)
 	})
-}
-
-func (o *OneWay) mongoMessage(head []byte) {
-	word := func(at int) uint32 { return binary.LittleEndian.Uint32(head[at:]) }
-	o.stream.read(mongoHead, o.mongoMessage)
-	o.skipRest(int64(word(0))-int64(len(head)), word(12) == mongoMessage && word(16)&mongoMoreToCome != 0)
 }
 
 // skipRest notes the kind of the current message, and skips its remaining bytes.

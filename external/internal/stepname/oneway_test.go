@@ -39,10 +39,7 @@ func TestOneWayFindsCommandsWithoutAResponse(t *testing.T) {
 		"TLS":              {mysqlLogin(0xa00), []byte(closing), false},
 		"compression":      {mysqlLogin(0x220), []byte(closing), false},
 		"another protocol": {make([]byte, 32), []byte(closing), false},
-		"moreToCome":       {mongo, mongoRequest(2013, 2), true},
-		"acknowledged":     {mongo, mongoRequest(2013, 1<<16), false},
-		"tailable query":   {mongo, mongoRequest(2004, 2), false},
-		"invalid length":   {mongo, words(3, 7, 0, 2013, 2), false},
+		"moreToCome":       {mongo, mongoRequest(2013, 2), false},
 	} {
 		for size := 1; size <= 50; size++ {
 			var o OneWay
