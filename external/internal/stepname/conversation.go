@@ -7,6 +7,7 @@ type Conversation struct {
 	follow              func(*Conversation) // reads one response; nil before the first request
 	pending             int                 // requests without a complete response
 	isUnanswered        bool                // the client has sent the latest bytes
+	redis               redisReplies
 }
 
 // Request takes the client's next bytes.

@@ -35,6 +35,9 @@ func (r *redisStream) command(line string) {
 }
 
 func (r *redisStream) verb(verb string) {
+	if r.conversation != nil {
+		r.conversation.redis.noteCommand(verb, r.arguments)
+	}
 	switch verb {
 	case "HELLO", "AUTH", "PING", "CLIENT", "SELECT", "QUIT", "INFO", "COMMAND", "READONLY", "WATCH", "UNWATCH":
 	case "MULTI":
@@ -69,33 +72,4 @@ func respLength(line, prefix string) (int64, bool) {
 	digits, ok := strings.CutPrefix(line, prefix)
 	n, err := strconv.ParseUint(digits, 10, 62)
 	return int64(n), ok && err == nil
-}
-
-// followRedis reads a reply in RESP 2 or 3. It counts a message that the server pushes as one too,
-// because that is the reply to SUBSCRIBE.
-func followRedis(c *Conversation) {
-	left := int64(1) // values, including the elements of the aggregates so far
-	var value func(line string)
-	value = func(line string) {
-		kind := line[:min(len(line), 1)]
-		size, hasSize := respLength(line, kind) // a null has none
-		switch {
-		case !hasSize:
-		case kind == "$" || kind == "=" || kind == "!":
-			c.responses.skip = size + 2
-		case kind == "*" || kind == "~" || kind == ">":
-			left += size
-		case kind == "%":
-			left += 2 * size
-		case kind == "|": // attributes precede a value
-			left += 2*size + 1
-		}
-		left--
-		if left > 0 {
-			c.responses.readLine(value)
-		} else {
-			c.complete()
-		}
-	}
-	c.responses.readLine(value)
 }
