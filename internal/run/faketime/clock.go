@@ -3,6 +3,7 @@
 package faketime
 
 import (
+	"fmt"
 	"os"
 	"runtime"
 	"strconv"
@@ -23,9 +24,12 @@ const (
 	requestTime = 100 * time.Microsecond
 	// idleStep is the time between two ticks if nothing outside the runtime is known to be at work. It
 	// bounds the jump for bytes in flight that NoteTransfer has not announced.
-	idleStep = 500 * time.Millisecond
+	idleStep = 500*time.Millisecond - offRound
 	// minStep and maxStep bound the time between the other ticks.
-	minStep, maxStep = time.Microsecond, 10 * time.Millisecond
+	minStep, maxStep = time.Microsecond, 10*time.Millisecond - offRound
+	// offRound keeps our timers from being due with a test's round ones. runtime.NumGoroutine would
+	// then count their goroutines.
+	offRound = 1009 * time.Nanosecond
 )
 
 // These are real times.
@@ -42,6 +46,7 @@ var clock struct {
 	sync.Mutex
 	tick       *time.Timer
 	isTickSoon bool        // the next tick is due within maxStep
+	idleUntil  time.Time   // the end of the latest tick's idleStep; zero if it chose a shorter step
 	repoll     *time.Timer // see Latency
 	poller     int         // the descriptor of the runtime's network poller, or -1
 
@@ -57,11 +62,15 @@ func init() {
 	ballast = make([]byte, ballastSize)
 	clock.paces = map[*pace]bool{}
 	clock.real.due = map[*func()]time.Duration{}
-	clock.sockets.unpaced = map[string]Mark{}
+	clock.sockets.seen, clock.sockets.unpaced = map[string]Mark{}, map[string]Mark{}
 	clock.tick = time.AfterFunc(idleStep, tick) // the first timer also creates the poller
 	clock.repoll = time.AfterFunc(maxStep, func() {})
 	clock.poller = findDescriptor("eventpoll", 0)
-	removeWakeups()
+	hasPoller := removeWakeups() == nil
+	prepareOutput()
+	for _, line := range Warnings(runtime.Version(), hasPoller) {
+		fmt.Fprintln(os.Stderr, "fakekafka: warning: "+line)
+	}
 	clock.sockets.scan(true) // inherited sockets are not the test's
 	adaptTestFlags()
 }
@@ -69,8 +78,9 @@ func init() {
 // removeWakeups removes the descriptor with which the runtime interrupts a blocking poll. Only such a
 // poll resets it, and on this clock the runtime has none. After one wakeup, awaitNetwork would
 // therefore never wait again, and a paced clock would run many times slower than real time.
-func removeWakeups() {
-	_ = unix.EpollCtl(clock.poller, unix.EPOLL_CTL_DEL, findDescriptor("eventfd", clock.poller), nil)
+// It fails unless both descriptors were found.
+func removeWakeups() error {
+	return unix.EpollCtl(clock.poller, unix.EPOLL_CTL_DEL, findDescriptor("eventfd", clock.poller), nil)
 }
 
 // findDescriptor returns the first descriptor of a kind from a number on, or -1.
@@ -88,7 +98,7 @@ func tick() {
 	clock.Lock()
 	defer clock.Unlock()
 	now := noteProgress()
-	refreshSockets()
+	refreshAtTick()
 	expirePaces(now)
 	step := idleStep
 	switch {
@@ -98,7 +108,15 @@ func tick() {
 	case len(clock.paces) > 0: // the server may wait for a lock whose holder sleeps, so the clock must move
 		step = min(max(awaitNetwork(), minStep), maxStep)
 	}
-	clock.isTickSoon = step <= maxStep
+	scheduleTick(step)
+}
+
+// scheduleTick sets the time of the next tick. The caller holds the lock.
+func scheduleTick(step time.Duration) {
+	clock.isTickSoon, clock.idleUntil = step <= maxStep, time.Time{}
+	if !clock.isTickSoon {
+		clock.idleUntil = time.Now().Add(step)
+	}
 	clock.tick.Reset(step)
 }
 
@@ -107,6 +125,15 @@ func tickSoon() {
 	if !clock.isTickSoon {
 		clock.isTickSoon = true
 		clock.tick.Reset(minStep)
+	}
+}
+
+// cancelTickSoon undoes tickSoon for a pace that has ended before the tick. Each step of the clock
+// takes CPU time. The caller holds the lock.
+func cancelTickSoon() {
+	if !clock.idleUntil.IsZero() && !clock.flights.isUrgent() {
+		clock.isTickSoon = false
+		clock.tick.Reset(time.Until(clock.idleUntil))
 	}
 }
 

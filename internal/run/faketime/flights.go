@@ -43,6 +43,9 @@ type flights struct {
 	since    time.Duration // the real time at which that last changed
 }
 
+// isUrgent reports whether the next tick must check, however soon it comes.
+func (f *flights) isUrgent() bool { return f.nextCheck.IsZero() }
+
 // check reports whether the clock must wait for the kernel.
 func (f *flights) check(table *socketTable, now time.Duration) bool {
 	if time.Now().Before(f.nextCheck) {

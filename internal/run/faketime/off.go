@@ -19,6 +19,7 @@ func PaceCalls(func()) func()                                 { return func() {}
 func IsOutside(net.Addr) bool                                 { return false }
 func NewMark() Mark                                           { return 0 }
 func (Mark) Unpaced() string                                  { return "" }
+func (Mark) RealTimers() string                               { return "" }
 func TimeLeft() (time.Duration, bool)                         { return 0, false }
 func AfterReal(d time.Duration, fn func()) (stop func() bool) { return time.AfterFunc(d, fn).Stop }
 func Tags() string                                            { return "" }

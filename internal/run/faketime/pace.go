@@ -33,7 +33,9 @@ func (p *pace) begin() (end func()) {
 	}
 	clock.Lock()
 	defer clock.Unlock()
-	refreshSockets()
+	if len(clock.paces) == 0 && clock.sockets.followsPaces() {
+		clock.sockets.refresh(false)
+	}
 	clock.paces[p] = true
 	if !p.followsTraffic {
 		clock.sockets.wasWrapped = true
@@ -52,9 +54,15 @@ func (p *pace) end() {
 		return
 	}
 	delete(clock.paces, p)
-	if len(clock.paces) == 0 {
-		clock.sockets.refresh(true)
+	if len(clock.paces) > 0 {
+		return
 	}
+	if clock.sockets.followsPaces() {
+		clock.sockets.refresh(true)
+	} else {
+		clock.sockets.wasPaced, clock.sockets.isPaceUnseen = true, true
+	}
+	cancelTickSoon()
 }
 
 // isWrapperWaiting reports whether a call of Pace is active, as opposed to one of PaceCalls. The

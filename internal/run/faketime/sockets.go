@@ -28,22 +28,28 @@ type socket struct {
 
 // A socketTable lists the sockets of this process, including those that only the application knows.
 type socketTable struct {
-	byInode    map[uint64]*socket
-	outside    []*socket     // those with a server
-	lastDial   time.Duration // the real time at which a scan has last found a new one
-	listening  map[uint16]bool
-	open       descriptorSet
-	unpaced    map[string]Mark // the latest scan in which each server had an unpaced connection
-	wasPaced   bool            // at some time since the latest scan
-	wasWrapped bool            // isWrapperWaiting was true at some time since the latest scan
-	scans      Mark
+	byInode      map[uint64]*socket
+	outside      []*socket     // those with a server
+	lastDial     time.Duration // the real time at which a scan has last found a new one
+	listening    map[uint16]bool
+	open         descriptorSet
+	seen         map[string]Mark // the latest scan in which each server had a connection
+	unpaced      map[string]Mark // the same for unpaced connections
+	wasPaced     bool            // at some time since the latest scan
+	wasWrapped   bool            // isWrapperWaiting was true at some time since the latest scan
+	scans        Mark
+	isPaceUnseen bool // a pace has ended without a refresh, and none has followed
 }
 
-// refreshSockets notices the connections that are opened or used while nothing paces the clock. The caller
-// holds the lock.
-func refreshSockets() {
-	if len(clock.paces) == 0 {
-		clock.sockets.refresh(false)
+// followsPaces reports whether each pace begins and ends with a refresh, which tells paced from unpaced
+// connections. That is expensive, so only ticks refresh until there is a connection to another process.
+func (t *socketTable) followsPaces() bool { return len(t.seen) > 0 }
+
+// refreshAtTick notices the connections that are opened or used while nothing paces the clock, and the
+// first connection to another process. The caller holds the lock.
+func refreshAtTick() {
+	if isPaced := len(clock.paces) > 0; !isPaced || !clock.sockets.followsPaces() {
+		clock.sockets.refresh(isPaced)
 	}
 }
 
@@ -54,6 +60,7 @@ func (t *socketTable) refresh(isPaced bool) {
 	if t.open.hasGrown() {
 		t.scan(isPaced)
 	}
+	t.isPaceUnseen = false
 	isSuspected := false
 	for _, s := range t.outside {
 		sent := s.info().Bytes_sent
@@ -76,7 +83,11 @@ func (t *socketTable) scan(isPaced bool) {
 	fds := watchdog.Numbers(descriptors)
 	for _, fd := range fds {
 		var stat unix.Stat_t
-		if unix.Fstat(fd, &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFSOCK {
+		if unix.Fstat(fd, &stat) != nil {
+			continue
+		}
+		if stat.Mode&unix.S_IFMT != unix.S_IFSOCK {
+			blockIfOutput(fd, &stat)
 			continue
 		}
 		s := previous[stat.Ino]
@@ -86,7 +97,7 @@ func (t *socketTable) scan(isPaced bool) {
 				continue
 			}
 			mayBeMissed := t.wasPaced && t.open.has(fd) // by a refresh at the end of the pacing
-			s.isUnpaced = !isPaced && !mayBeMissed
+			s.isUnpaced = !isPaced && !mayBeMissed && !t.isPaceUnseen
 			s.isWrapped = t.wasWrapped
 			added = append(added, s)
 		}
@@ -106,13 +117,13 @@ func (t *socketTable) scan(isPaced bool) {
 		if s.server == "" {
 			continue
 		}
-		t.outside = append(t.outside, s)
+		t.outside, t.seen[s.server] = append(t.outside, s), t.scans
 		if s.isUnpaced {
 			t.unpaced[s.server] = t.scans
 		}
 	}
 	t.open.reset(fds)
-	t.wasPaced, t.wasWrapped = false, isWrapperWaiting()
+	t.wasPaced, t.isPaceUnseen, t.wasWrapped = false, false, isWrapperWaiting()
 }
 
 // findPeers sets the peer or the server of new TCP connections.

@@ -57,15 +57,7 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 	for _, topic := range o.contract.DeadLetters {
 		seen.Letters = append(seen.Letters, o.readNew(topic)...)
 	}
-	isBlocked := map[int32]bool{}
-	for i, in := range inputs {
-		if o.store.stored == nil || isBlocked[in.Record.Partition] {
-			continue
-		}
-		effects := o.store.read(in, len(o.notes)-1)
-		seen.Stored = append(seen.Stored, verdict.Stored{Number: in.Number, Effects: effects})
-		isBlocked[in.Record.Partition] = blocks != nil && blocks[i] && effects < in.Effects
-	}
+	seen.Stored = o.store.read(inputs, blocks, len(o.notes)-1)
 	seen.Group = o.k.Group(o.group).State()
 	in := o.k.Topic(o.contract.In)
 	for p := range int32(in.Partitions()) {

@@ -94,6 +94,9 @@ func (s *Sender) UseNewPartitions() { s.partitions = s.topic.Partitions() }
 func (s *Sender) Send(n int) { s.produce(s.takeSeveral(n)...) }
 
 func (s *Sender) takeSeveral(n int) (inputs []verdict.Input) {
+	if s.source.Stored != nil && n > 1 {
+		defer paceSweep()()
+	}
 	for range n {
 		inputs = append(inputs, s.take())
 	}

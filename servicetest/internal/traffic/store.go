@@ -23,11 +23,28 @@ func newStore(source Source) *store {
 	return &store{stored: source.Stored, began: faketime.RealNow(), earliest: map[int]int{}, extras: map[int]report.Span{}}
 }
 
-// read returns the number of an input's effects during an event, for the checker.
-func (s *store) read(in *verdict.Input, event int) int {
-	s.reads++
-	return s.query(in, event, event)
+// read returns the effects of inputs during an event, for the checker. See Observer.Read for blocks.
+func (s *store) read(inputs []*verdict.Input, blocks []bool, event int) (all []verdict.Stored) {
+	if s.stored == nil || len(inputs) == 0 {
+		return nil
+	}
+	defer paceSweep()()
+	isBlocked := map[int32]bool{}
+	for i, in := range inputs {
+		if isBlocked[in.Record.Partition] {
+			continue
+		}
+		s.reads++
+		effects := s.query(in, event, event)
+		all = append(all, verdict.Stored{Number: in.Number, Effects: effects})
+		isBlocked[in.Record.Partition] = blocks != nil && blocks[i] && effects < in.Effects
+	}
+	return all
 }
+
+// paceSweep paces the virtual clock for several calls of Stored. Each call paces it too, but only the
+// outermost pacing inspects the sockets of the process, which is expensive.
+func paceSweep() (end func()) { return faketime.PaceCalls(nil) }
 
 // sample reads the latest inputs at the end of an event. The checker does not get the
 // results, so a store may still merge its duplicates before the end.
@@ -36,6 +53,7 @@ func (s *store) sample(inputs []*verdict.Input, event int) {
 	if s.stored == nil || event < 0 {
 		return
 	}
+	defer paceSweep()()
 	// The checker and the sender need at least three calls for an input. This adds at most a third.
 	n := min(len(inputs), (s.reads+2*len(s.earliest))/3-s.samples)
 	for _, in := range slices.Backward(inputs[len(inputs)-n:]) {

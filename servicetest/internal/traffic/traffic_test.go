@@ -219,7 +219,7 @@ func TestSamplesFindTheEventOfAnExtraEffect(t *testing.T) {
 	var inputs []*verdict.Input
 	for i := range 30 {
 		inputs = append(inputs, &verdict.Input{Number: i, Effects: 1})
-		s.read(inputs[i], 0)
+		s.read(inputs[i:i+1], nil, 0)
 	}
 	s.sample(inputs[29:], 0)
 	effects = 2
@@ -227,8 +227,8 @@ func TestSamplesFindTheEventOfAnExtraEffect(t *testing.T) {
 		s.sample(inputs, event)
 	}
 	require.LessOrEqual(t, calls, 2*len(inputs))
-	s.read(inputs[0], 100)
-	s.read(inputs[29], 100)
+	s.read(inputs[:1], nil, 100)
+	s.read(inputs[29:30], nil, 100)
 	require.Equal(t, report.Span{First: 1, Last: 1}, s.extras[29])
 	require.Equal(t, report.Span{First: 0, Last: 100}, s.extras[0])
 }

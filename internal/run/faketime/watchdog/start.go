@@ -19,11 +19,19 @@ const (
 	rawStderrFD
 	stdoutFD
 	stderrFD
-	rawStderrWriterFD // see watcher.bufferStderr
+	barrierFD
+	barrierWriterFD // see watcher.liftBarrier
 )
 
 // Processors is the value that GOMAXPROCS had at the start of the program.
 var Processors int
+
+// CrashBarrier is a pipe for debug.SetCrashOutput. It holds one write, and the watchdog reads it only
+// after all other output. A test that panics then cannot exit before its message is printed.
+var CrashBarrier int
+
+// outputPipeSize is the largest size that Linux allows by default.
+const outputPipeSize = 1 << 20
 
 // heartbeats is the test's end of the pipe to the watchdog.
 var heartbeats int
@@ -57,13 +65,14 @@ func start() {
 	const setPtracer = 0x59616d61
 	const closed = ^uintptr(0)
 
-	beats, rawStdout, rawStderr := newPipe(), newPipe(), newUnbufferedPipe()
+	beats, barrier := newPipe(), newUnbufferedPipe()
+	rawStdout, rawStderr := newLargePipe(), newLargePipe()
 	pid, err := syscall.ForkExec("/proc/self/exe", []string{"fakekafka-watchdog"}, &syscall.ProcAttr{
 		Env: []string{roleVariable + "=" + strconv.FormatUint(uint64(codeAddress()), 10), "GOMAXPROCS=1"},
 		Files: []uintptr{
 			closed, closed, closed,
 			heartbeatsFD: uintptr(beats.read), rawStdoutFD: uintptr(rawStdout.read), rawStderrFD: uintptr(rawStderr.read),
-			stdoutFD: 1, stderrFD: 2, rawStderrWriterFD: uintptr(rawStderr.write),
+			stdoutFD: 1, stderrFD: 2, barrierFD: uintptr(barrier.read), barrierWriterFD: uintptr(barrier.write),
 		},
 		Sys: &syscall.SysProcAttr{Setsid: true}, // it must outlive a signal from the terminal, to print the stacks
 	})
@@ -73,6 +82,8 @@ func start() {
 	heartbeats = beats.write
 	must(syscall.SetNonblock(heartbeats, true))
 	must(syscall.Close(beats.read))
+	CrashBarrier = barrier.write
+	must(syscall.Close(barrier.read))
 	syscall.Stdout, syscall.Stderr = rawStdout.replace(1), rawStderr.replace(2)
 }
 
@@ -90,8 +101,13 @@ func newPipe() pipe {
 	return pipe{fds[0], fds[1]}
 }
 
-// newUnbufferedPipe returns a pipe that holds only one write. A test that panics then cannot exit before
-// the watchdog has printed its message. On a kernel without such pipes, the message comes just after.
+func newLargePipe() pipe {
+	p := newPipe()
+	_, _ = fcntl(p.write, syscall.F_SETPIPE_SZ, outputPipeSize) // beyond the user's limit, it keeps its size
+	return p
+}
+
+// newUnbufferedPipe returns a pipe that holds only one write, if the kernel has such pipes.
 func newUnbufferedPipe() pipe {
 	p := newPipe()
 	_, _ = fcntl(p.write, syscall.F_SETFL, syscall.O_DIRECT)
@@ -118,8 +134,10 @@ type Timeout struct {
 // IsOver reports whether the timeout has ended at a value of Monotonic.
 func (t Timeout) IsOver(now time.Duration) bool { return t.Length > 0 && now >= t.End }
 
-// Message returns the text with which package testing panics at a timeout.
-func (t Timeout) Message() string { return "test timed out after " + t.Length.String() }
+// Message returns the text of the panic at a timeout. Only package testing knows the running tests.
+func (t Timeout) Message() string {
+	return "test timed out after " + t.Length.String() + "\n\twith the build tag faketime, only the output of -v shows which tests are running"
+}
 
 // Heartbeat notifies the watchdog that the clock is moving, and sends it the current timeout.
 func Heartbeat(t Timeout) {

@@ -19,7 +19,7 @@ func contains(text, part string) bool {
 	return false
 }
 
-// withoutHeaders removes the runtime's headers. It writes each at once, so a pipe splits none.
+// withoutHeaders removes the runtime's headers. It writes each at once, so no read splits one.
 func withoutHeaders(raw string) (output []byte) {
 	const magic, headerSize = "\x00\x00PB", 16
 	for raw != "" {

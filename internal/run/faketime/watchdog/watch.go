@@ -25,14 +25,15 @@ const (
 
 // A watcher is the state of the watchdog.
 type watcher struct {
-	test       process
-	timeout    Timeout
-	stall      stall
-	killAt     time.Duration // 0 until the test is aborted
-	isMuted    bool          // the stacks of the aborted test would only bury the explanation
-	reads      int
-	isBuffered bool
-	buf        [64 << 10]byte
+	test     process
+	timeout  Timeout
+	stall    stall
+	killAt   time.Duration // 0 until the test is aborted
+	isMuted  bool          // the stacks of the aborted test would only bury the explanation
+	finding  string        // the explanation of a timeout, which the output ends with
+	reads    int           // of the barrier
+	isLifted bool
+	buf      [outputPipeSize]byte // a smaller one could split a header
 }
 
 // A stall is the time since the latest heartbeat.
@@ -44,7 +45,7 @@ type stall struct {
 // watch returns when the test has ended.
 func watch(test process) {
 	w := &watcher{test: test}
-	open := []int{rawStderrFD, rawStdoutFD, heartbeatsFD} // the output is read before the test's end
+	open := []int{rawStderrFD, rawStdoutFD, barrierFD, heartbeatsFD} // the output is read before the test's end
 	nextCheck := Monotonic() + checkInterval
 	for len(open) > 0 {
 		if fd := Poll(max(nextCheck-Monotonic(), 0), open...); fd >= 0 && !w.read(fd) {
@@ -58,6 +59,9 @@ func watch(test process) {
 			}
 		}
 	}
+	if w.finding != "" {
+		printError("\n" + w.finding)
+	}
 }
 
 // read handles the input of a pipe, and reports whether the pipe is still open.
@@ -66,7 +70,7 @@ func (w *watcher) read(fd int) bool {
 		n, _ := syscall.Read(fd, memoryOf(&w.timeout))
 		w.stall = stall{}
 		if n <= 0 {
-			w.bufferStderr()
+			w.liftBarrier()
 		}
 		return n > 0
 	}
@@ -74,9 +78,12 @@ func (w *watcher) read(fd int) bool {
 	if n <= 0 {
 		return false
 	}
-	w.reads++
-	if w.reads == unbufferedReads {
-		w.bufferStderr()
+	if fd == barrierFD {
+		w.reads++
+		if w.reads == unbufferedReads {
+			w.liftBarrier()
+		}
+		return true
 	}
 	if w.killAt != 0 {
 		w.killAt = Monotonic() + abortLimit
@@ -91,16 +98,16 @@ func (w *watcher) read(fd int) bool {
 	return true
 }
 
-// bufferStderr undoes newUnbufferedPipe. The runtime prints a stack in hundreds of writes, so those of
+// liftBarrier undoes newUnbufferedPipe. The runtime prints a stack in hundreds of writes, so those of
 // all goroutines would take a minute. It also closes our write end, so that the pipe can end.
-func (w *watcher) bufferStderr() {
-	if w.isBuffered {
+func (w *watcher) liftBarrier() {
+	if w.isLifted {
 		return
 	}
-	w.isBuffered = true
-	_, _ = fcntl(rawStderrWriterFD, syscall.F_SETFL, 0)
-	_, _ = fcntl(rawStderrWriterFD, syscall.F_SETPIPE_SZ, len(w.buf))
-	_ = syscall.Close(rawStderrWriterFD)
+	w.isLifted = true
+	_, _ = fcntl(barrierWriterFD, syscall.F_SETFL, 0)
+	_, _ = fcntl(barrierWriterFD, syscall.F_SETPIPE_SZ, 64<<10)
+	_ = syscall.Close(barrierWriterFD)
 }
 
 func (w *watcher) check(now time.Duration) {
@@ -112,10 +119,9 @@ func (w *watcher) check(now time.Duration) {
 	case w.test.isSuspendedOrDebugged():
 		w.stall = stall{}
 	case w.timeout.IsOver(now - timeoutGrace):
-		if w.stall.length < stallLimit {
-			printError(explainStall(w.stall.length, w.test))
-		}
-		printError("panic: " + w.timeout.Message() + "\n\n")
+		// The log of a busy loop can bury an earlier explanation, and the stacks bury this one.
+		w.finding = explainStall(w.stall.length, w.test)
+		printError(w.finding + "panic: " + w.timeout.Message() + "\n\n")
 		w.abort()
 	default:
 		w.checkStall()
