@@ -4,6 +4,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
@@ -42,10 +43,11 @@ type Cluster struct {
 	joined        atomic.Int64 // scripted members so far
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
-	began     faketime.Mark
-	lockstep  atomic.Bool // Group.Lockstep was called
-	waits     wait.Runner
-	evictions dataplane.Evictions // of fetch sessions
+	began      faketime.Mark
+	scopeStart time.Time   // on the broker's clock; zero unless it is a scope
+	lockstep   atomic.Bool // Group.Lockstep was called
+	waits      wait.Runner
+	evictions  dataplane.Evictions // of fetch sessions
 }
 
 // Start starts a cluster and closes it when the test ends. It fails the test at once if an option

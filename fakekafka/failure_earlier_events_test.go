@@ -113,6 +113,21 @@ func TestFailureNamesATruncation(t *testing.T) {
 	}, fk.Brokers(2), fk.Topic("receipts", 1, fk.Replicas(2)))
 }
 
+func TestFailureNamesAPastOutage(t *testing.T) {
+	failureScenario(t, func(t *testing.T, k *fk.Cluster, f *failures) {
+		const outage = "broker 1 was stopped at +1.000s and started again at +4.000s"
+		receipts, want := k.Topic("receipts"), fk.InOrder(fk.V("during"))
+		time.Sleep(time.Second)
+		k.Broker(1).RestartAfter(3 * time.Second)
+		f.timeout("missing", outage, func(ctx context.Context) error { return receipts.Has(ctx, want) })
+		receipts.Produce(fk.V("after"))
+		f.assertion("other", outage, func(tb testing.TB) { receipts.RequireRecords(tb, want) })
+
+		later := k.Scope(t, fk.Topic("receipts", 1)).Topic("receipts")
+		require.NotContains(t, failure(t, func(tb testing.TB) { later.RequireRecords(tb, want) }), "broker 1")
+	}, fk.Topic("receipts", 1))
+}
+
 func TestOrderlyHandoverExplainsNothing(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

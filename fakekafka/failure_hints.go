@@ -43,7 +43,7 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 // diagnoseWait adds what the test knows to diagnose. only limits the lag to some topics.
 func (k *Cluster) diagnoseWait(w diagnose.Wait, only ledger.Topics) diagnose.Cluster {
 	test := diagnose.Test{
-		Real: k.IsReal(), Closed: k.core.Backend.CheckOpen() != nil, Processes: k.processes(),
+		Real: k.IsReal(), Closed: k.core.Backend.CheckOpen() != nil, ScopeStart: k.scopeStart, Processes: k.processes(),
 		SharedPause: k.sharedPauseHint(), RegistryFaults: k.registryFaults(), Unencoded: k.unencodedInput,
 		Lag: func(group string) (lag diagnose.Lag) {
 			k.core.Backend.Look(func() { lag = k.progress().Only(only).Lag(group, progress.Exact).Explain() })
@@ -70,8 +70,12 @@ func (k *Cluster) withCauses(err error, w diagnose.Wait, only ledger.Topics) err
 	if err == nil {
 		return nil
 	}
-	w.VirtualTimeout = errors.Is(err, context.DeadlineExceeded) && bubble.Active()
-	w.Unfinished = errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+	hasExpired := errors.Is(err, context.DeadlineExceeded)
+	w.VirtualTimeout = hasExpired && bubble.Active()
+	if hasExpired && !w.VirtualTimeout {
+		w.RealTimers = k.began.RealTimers()
+	}
+	w.Unfinished = hasExpired || errors.Is(err, context.Canceled)
 	first, rest, state := k.diagnoseWait(w, only).Explain(w)
 	return wait.WithSuffix(wait.WithCauses(err, first, rest), state.String)
 }

@@ -48,6 +48,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	}, tb, k.skipped)
 	s.parent = k
 	if !k.IsReal() {
+		s.scopeStart = k.Now()
 		s.scope = &fault.Scope{Prefix: s.core.Prefix, Report: func(text string, stack []byte) {
 			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)
 		}}

@@ -141,6 +141,9 @@ func (b *testbed) misuse(format string, args ...any) {
 // reportWait reports the problem of a wait that has given up, with what the broker knows about it.
 func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose.Wait, why *giveUp) {
 	w.Group = b.service.Group
+	if why != nil && why.exited == "" {
+		w.RealTimers = b.began.RealTimers()
+	}
 	cluster := b.diagnose(w)
 	ends, causes, state := cluster.Explain(w)
 	p.State = state.Lines()

@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -52,6 +53,7 @@ type conditions struct {
 	profile   profile
 	known     knowledge
 	seed      uint64
+	began     faketime.Mark
 	timeouts  wait.Timeouts
 	stopLimit time.Duration     // in an outage
 	ctx       context.Context   // its cancellation skips the run, and its deadline fails it
@@ -61,7 +63,7 @@ type conditions struct {
 func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testbed {
 	c := conditions{
 		service: s.service, rules: r, profile: s.profile, known: known, seed: s.seed,
-		timeouts: s.timeouts, stopLimit: s.stopLimit, ctx: ctx,
+		timeouts: s.timeouts, stopLimit: s.stopLimit, began: s.began, ctx: ctx,
 	}
 	if r.waitsLong {
 		c.timeouts.Short = c.timeouts.Long

@@ -4,6 +4,7 @@ package virtual
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,6 +53,14 @@ func TestRejectedBuilds(t *testing.T) {
 	}
 }
 
+func TestUntestedReleaseOfGo(t *testing.T) {
+	const onlyOldGo = "-X github.com/fakekafka/fakekafka/internal/run/faketime.testedReleases=go1.20"
+	binary := build(t, "0", "build", "-tags=faketime,warn", "-ldflags=-s -w "+onlyOldGo, "./testdata/minimal")
+	out, code := run(t, exec.CommandContext(t.Context(), binary))
+	require.Regexp(t, `^fakekafka: warning: .*faketime.* not tested with go1.*, only with go1\.20;.*\n$`, out)
+	require.Zero(t, code)
+}
+
 const (
 	stalled   = `has not moved for 10s of real time.\n.*signal.Notify, a blocking system call or a busy loop(?s:.*)`
 	usersLine = `(?s:.*)subjects_test\.go:\d+`
@@ -74,20 +83,22 @@ var cases = []struct {
 	{"flags", "-test.fuzz=.", 2, []string{`^fakekafka: .*faketime does not work with -fuzz.*\n$`}},
 	{"flags", "-test.cpuprofile=/dev/null", 2, []string{`^fakekafka: .*faketime does not work with -cpuprofile.*\n$`}},
 
-	{"endless wait", "-test.timeout=5s", 2, []string{`panic: test timed out after 5s` + usersLine}},
+	{"endless wait", "-test.timeout=5s", 2, []string{`panic: test timed out after 5s\n.* -v shows which tests` + usersLine}},
 	{"own hold", "-test.timeout=8s", 1, []string{`It may be blocked by its own pauses or holds`}},
 	{"endless search", "-test.timeout=8s", 1, []string{`inconclusive: .*the test's deadline`}},
 	{"endless service", "-test.timeout=8s", 1, []string{`inconclusive: the time of go test -timeout is over`}},
 
 	{"signal", "", 2, []string{stalled + `has called signal.Notify` + usersLine, `ending the test.*\n$`}},
 	{"all signals", "", -1, []string{`ending the test.*\n$`}},
-	{"busy loop", "-test.timeout=14s", 2, []string{`A goroutine is running` + usersLine + `\npanic: test timed out after 14s`, `goroutine 1 `}},
+	{"busy loop", "-test.timeout=14s", 2, []string{`A goroutine is running` + usersLine + `\npanic: test timed out after 14s`, `goroutine 1 `,
+		`\n\nfakekafka: the virtual clock .*\n.*\n +A goroutine is running:\n( +.*\n)+$`}},
 	{"slow child", "", 0, []string{stalled + `is in a system call` + usersLine + `\nPASS`}},
 	{"suspended", "", 0, []string{`^PASS`}},
 
 	{"exec", "", 1, []string{`^--- FAIL.*\n +subjects_test.go.*Exec\("a"\).*faketime; use Go, or run this test without the tag\n.*seed.*\nFAIL`}},
 	{"real cluster", "", 1, []string{`a real cluster .*faketime; remove the tag`}},
 	{"lossy service", "-test.v", 1, []string{`replay: CGO_ENABLED=0 \w+=\S+ go test -tags \S*faketime\S* -run`}},
+	{"lease", "", 1, []string{`the timers of the server at "127.0.0.2:\d+", .* stay in real time`}},
 	{"own connection", "", 1, []string{`its own connection to "127.0.0.1:\d+".*package external`}},
 }
 
@@ -112,6 +123,23 @@ func TestPrograms(t *testing.T) {
 			})
 		})
 	}
+	t.Run("logging to a device takes no time", func(t *testing.T) {
+		out, code := subject(t, "log files")
+		require.Zero(t, code)
+		require.Equal(t, 2*(5000+50_000), strings.Count(out, "handled\n"))
+	})
+	t.Run("a panic is printed before the exit", func(t *testing.T) {
+		for range 20 {
+			file, err := os.Create(filepath.Join(t.TempDir(), "output"))
+			require.NoError(t, err)
+			cmd := exec.CommandContext(t.Context(), binary, "-test.run=^TestSubject$")
+			cmd.Env, cmd.Stderr = append(os.Environ(), "VIRTUAL_SUBJECT=panic"), file
+			require.Error(t, cmd.Run())
+			out, err := os.ReadFile(file.Name())
+			require.NoError(t, errors.Join(err, file.Close()))
+			require.Contains(t, string(out), "panic: boom")
+		}
+	})
 	t.Run("records keep their age on both clocks", func(t *testing.T) {
 		dir := t.TempDir()
 		for _, want := range []int{1, 3} {

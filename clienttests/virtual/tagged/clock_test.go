@@ -146,3 +146,16 @@ func TestServiceThatRaisesTheProcessors(t *testing.T) {
 	}
 	servicetest.Run(t, s)
 }
+
+// A simple check for leaks sleeps for a round time, and counts the goroutines.
+func TestClockAddsNoGoroutine(t *testing.T) {
+	c := rawclient.Dial(t, fakekafka.Start(t).Bootstrap(), "a")
+	for _, pause := range []time.Duration{10 * time.Millisecond, 500 * time.Millisecond} {
+		c.Do(kmsg.NewPtrMetadataRequest())
+		for range 10 {
+			time.Sleep(pause)
+			stacks := make([]byte, 1<<20)
+			require.NotContains(t, string(stacks[:runtime.Stack(stacks, true)]), "internal/run/faketime.")
+		}
+	}
+}

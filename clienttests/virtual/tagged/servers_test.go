@@ -34,6 +34,17 @@ func proxy(t testing.TB, p *fakekafka.Process, server string) string {
 	return addr
 }
 
+func redisCommands(commands ...string) (text string) {
+	for _, command := range commands {
+		words := strings.Fields(command)
+		text += fmt.Sprintf("*%d\r\n", len(words))
+		for _, word := range words {
+			text += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
+		}
+	}
+	return text
+}
+
 func TestClockWaitsForAnotherProcess(t *testing.T) {
 	server, redis := startServer(t), startRedis(t)
 	const ping, popFor2s = "*1\r\n$4\r\nPING\r\n", "*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n2\r\n"
@@ -53,6 +64,14 @@ func TestClockWaitsForAnotherProcess(t *testing.T) {
 		"HTTP": func(p *fakekafka.Process) error { return exchange(proxy(t, p, server), request("/"), "done", timeout) },
 		"Redis": func(p *fakekafka.Process) error {
 			return exchange(proxy(t, p, redis), ping+popFor2s, "*-1\r\n", timeout)
+		},
+		"Redis with a push": func(p *fakekafka.Process) error {
+			commands := redisCommands("HELLO 3", "SET k 1", "CLIENT TRACKING ON", "GET k", "SET k 2", "BLPOP q 0.3")
+			return exchange(proxy(t, p, redis), commands, "\n_\r\n", timeout)
+		},
+		"Redis with subscriptions": func(p *fakekafka.Process) error {
+			commands := redisCommands("HELLO 3", "SUBSCRIBE a b c", "PUBLISH a x", "UNSUBSCRIBE", "BLPOP q 0.3")
+			return exchange(proxy(t, p, redis), commands, "\n_\r\n", timeout)
 		},
 		"unknown": func(p *fakekafka.Process) error {
 			return exchange(proxy(t, p, redis), "ping\r\nblpop q 0.01\r\n", "*-1", timeout)
@@ -183,4 +202,21 @@ func TestConnectionIsNamedAfterItsFirstUnpacedRequest(t *testing.T) {
 	time.Sleep(time.Second)
 	conn.Close()
 	require.Contains(t, mark.Unpaced(), server)
+}
+
+const realTimers = "such as a Redis expiry or SQL's now(), stay in real time"
+
+func TestFailedWaitNamesTheTimersOfAServer(t *testing.T) {
+	redis, k := startRedis(t), fakekafka.Start(t, fakekafka.Topic("out", 1))
+	awaitRecord := func() string {
+		return faketb.Run(t, func(tb testing.TB) { k.Topic("out").AwaitCount(tb, 1) })
+	}
+	p := idleProcess(k)
+	require.NotContains(t, awaitRecord(), realTimers, "it has called nothing")
+	require.NoError(t, exchange(proxy(t, p, redis), redisCommands("SET lock 1 EX 2"), "OK", timeout))
+	require.Contains(t, awaitRecord(), fmt.Sprintf(`process "a" has called another system; the timers of the server at %q, %s`, redis, realTimers))
+
+	k = fakekafka.Start(t, fakekafka.Topic("out", 1))
+	require.NoError(t, idleProcess(k).Step("in this process", func() error { return nil }))
+	require.NotContains(t, awaitRecord(), realTimers)
 }

@@ -47,6 +47,21 @@ var subjects = map[string]func(*testing.T){
 		print("from println\n")
 		syscall.Write(1, []byte("from descriptor 1\n"))
 	},
+	"log files": func(t *testing.T) {
+		for _, name := range []string{"/dev/stderr", "/dev/stdout"} {
+			file, err := os.Create(name)
+			require.NoError(t, err)
+			defer file.Close()
+			for _, lines := range []int{5000, 50_000} { // the second is more than a pipe can hold
+				began := time.Now()
+				for range lines {
+					fmt.Fprintf(file, "%100s\n", "handled")
+				}
+				require.Zero(t, time.Since(began), name)
+				time.Sleep(time.Second)
+			}
+		}
+	},
 	"panic": func(*testing.T) {
 		go panic("boom")
 		select {}
@@ -121,6 +136,21 @@ var subjects = map[string]func(*testing.T){
 		servicetest.Run(t, service(func(context.Context, *kgo.Client, *kgo.Record) error {
 			return exchange(addr, request("/hang"), "done", time.Second)
 		}))
+	},
+	"lease": func(t *testing.T) {
+		redis, s := startRedis(t), service(copyRecord)
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
+				addr, lock := proxy(t, p, redis), redisCommands("SET lock 1 NX EX 3600", "PING")
+				return consume(ctx, func(ctx context.Context, cl *kgo.Client, r *kgo.Record) error {
+					for exchange(addr, lock, "+OK", 10*time.Second) != nil && ctx.Err() == nil {
+						continue
+					}
+					return copyRecord(ctx, cl, r)
+				}, kgo.SeedBrokers(p.Bootstrap()))
+			})
+		}
+		servicetest.Run(t, s)
 	},
 	"store a record": func(t *testing.T) {
 		fakekafka.Start(t, fakekafka.DataDir(flag.Arg(0)), fakekafka.Topic("orders", 1)).Topic("orders").Produce(fakekafka.V("virtual"))

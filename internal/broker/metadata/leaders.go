@@ -53,6 +53,7 @@ func (st *Store) BrokersChanged(brokers []*Broker, alive map[int32]bool, killed 
 		if alive[id] {
 			what = journal.EventBrokerStarted
 		}
+		st.outages.note(st.Clock.Now(), id, alive[id])
 		st.Journal.Record(what, "", fmt.Sprintf("broker %d%s", id, effect))
 	}
 }

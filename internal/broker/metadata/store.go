@@ -62,6 +62,7 @@ type Store struct {
 	public         bool // other goroutines may hold the current snapshot
 	onChange       []func(now time.Time)
 	onConfigChange []func()
+	outages        outages
 	warnedConfigs  map[[2]string]bool // by warning and config name
 }
 

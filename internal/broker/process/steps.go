@@ -154,3 +154,18 @@ func (reg *Registry) Steps() (all []Series) {
 	})
 	return all
 }
+
+// Callers returns the sorted names of a scope's processes whose latest incarnation has made a step.
+func (reg *Registry) Callers(scope string) (names []string) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for owner, l := range reg.latest {
+		l.steps.mu.Lock()
+		if l.steps.byName != nil && strings.HasPrefix(l.Scope, scope) {
+			names = append(names, owner.Name)
+		}
+		l.steps.mu.Unlock()
+	}
+	sorted.Sort(names)
+	return names
+}

@@ -50,7 +50,8 @@ type Cluster struct {
 
 // Test has the facts that the test's handle knows. Each text is one line.
 type Test struct {
-	Real, Closed bool // in both cases, Explain does not read the Broker
+	Real, Closed bool      // in both cases, Explain does not read the Broker
+	ScopeStart   time.Time // on the broker's clock; zero for a whole cluster
 
 	Processes      []Process
 	Blocks         []string // the pauses, holds and stopped brokers

@@ -27,7 +27,24 @@ func (c Cluster) earlierEvents(w Wait) []Cause {
 			truncations = append(truncations, fmt.Sprintf("at %s, %s", c.timeOf(e.At), display.OneLine(e.Cause)))
 		}
 	}
-	return []Cause{Possible.Of("partitions", resent...), Possible.Of("partitions", missed...), Possible.Of("truncations", truncations...)}
+	return []Cause{
+		Possible.Of("partitions", resent...), Possible.Of("partitions", missed...),
+		Possible.Of("truncations", truncations...), Possible.Of("brokers", c.pastOutages()...),
+	}
+}
+
+// pastOutages describes the outages that have ended since the scope began. The broker cannot see the
+// writes that a client has given up meanwhile.
+func (c Cluster) pastOutages() (lines []string) {
+	c.Broker.Loop.Inspect(func() {
+		for _, o := range c.Broker.Meta.PastOutages() {
+			if o.To.After(c.ScopeStart) {
+				lines = append(lines, fmt.Sprintf("broker %d was stopped at %s and started again at %s; a write may have failed meanwhile",
+					o.Broker, c.timeOf(o.From), c.timeOf(o.To)))
+			}
+		}
+	})
+	return lines
 }
 
 // inputFindings describes the certain findings of the scope's groups, the latest first. It omits those

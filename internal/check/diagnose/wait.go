@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -33,6 +34,8 @@ type Wait struct {
 	Size    int      // the number of members that it needs
 	Named   []string // the members that it needs
 	Hints   []string // the reasons that the call has found itself
+	// RealTimers is the result of faketime.Mark.RealTimers, if the wait has expired on that clock.
+	RealTimers string
 
 	Mismatch       bool // Topic has records that the call does not expect
 	Unfinished     bool // it is a wait whose context has ended
@@ -70,8 +73,22 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	if w.VirtualTimeout {
 		all = append(all, virtualTimeout(AnyCertain(ends) || AnyCertain(all...) || state.HasPersistentError()))
 	}
+	if w.RealTimers != "" && !c.Closed && !c.Real {
+		all = append(all, c.realTimers(w))
+	}
 	first, rest = Lines(ends, all)
 	return first, rest, state
+}
+
+// realTimers returns the hint about the timers of outside servers, if a process may have called one.
+func (c Cluster) realTimers(w Wait) Cause {
+	var lines []string
+	for _, name := range c.Broker.Processes.Callers(c.Scope) {
+		lines = append(lines, fmt.Sprintf("process %q has called another system; %s", display.Bounded(name), w.RealTimers))
+	}
+	cause := Background.Of("processes", lines...)
+	cause.lines = lines[:min(len(lines), 1)] // the others would repeat the hint
+	return cause
 }
 
 func (c Cluster) state(w Wait, events []groups.Event) instances.Report {
