@@ -4,6 +4,7 @@ package fakekafka_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"maps"
 	"runtime/debug"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // BenchmarkScaling measures the public calls at a size n and at 10n, and reports the ratio of their
@@ -43,6 +45,7 @@ func BenchmarkScaling(b *testing.B) {
 		{"matchers", 1000, scaleMatchers},
 		{"acls", 300, scaleACLs},
 		{"scopes", 200, scaleScopes},
+		{"processes", 100, scaleProcesses},
 		{"inspection", 200, scaleInspection},
 		{"replicas", 200, scaleReplicas},
 		{"transactions", 200, scaleTransactions},
@@ -372,6 +375,23 @@ type shortTest struct {
 }
 
 func (t *shortTest) Cleanup(fn func()) { t.cleanups = append(t.cleanups, fn) }
+
+// scaleProcesses measures a wait that passes at once, beside new processes that each have a group.
+func scaleProcesses(s *scaling) {
+	k := s.start(fk.Topic("t", 1))
+	defer k.Close()
+	k.Group("g0").SetCommitted("t", map[int32]int64{0: 0}) // so that the first join finds a coordinator
+	for i := range s.n {
+		p := k.Go(fmt.Sprint("p", i), func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil }).Process()
+		conn, err := p.DialContext(s.Context(), "tcp", p.Bootstrap())
+		s.ok(err)
+		rawclient.New(s, conn, "c").Do(&kmsg.ConsumerGroupHeartbeatRequest{
+			Version: 1, Group: fmt.Sprint("g", i), MemberID: "m", RebalanceTimeoutMillis: 60_000,
+			SubscribedTopicNames: []string{"t"}, Topics: []kmsg.ConsumerGroupHeartbeatRequestTopic{},
+		})
+	}
+	s.once("AwaitLag", func() { k.Group("g1").AwaitLag(s, 0) })
+}
 
 func scaleScopes(s *scaling) {
 	k := s.start()

@@ -1,6 +1,8 @@
 package process
 
 import (
+	"slices"
+
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
@@ -47,13 +49,13 @@ type state struct {
 // snapshot is the input of the selections. It is valid while Registry.mu is held.
 type snapshot struct {
 	processes []state
-	// isBlocked reads all connections, so a selection calls it last.
+	// The first call of isBlocked reads all connections, so a selection calls it last.
 	isBlocked func(*transport.Owner) bool
 }
 
 // snapshot returns the state of all processes. The caller holds Registry.mu.
 func (reg *Registry) snapshot() snapshot {
-	s := snapshot{processes: make([]state, 0, len(reg.latest)), isBlocked: reg.isBlocked}
+	s := snapshot{processes: make([]state, 0, len(reg.latest)), isBlocked: reg.blockedProcesses()}
 	for owner, l := range reg.latest {
 		s.processes = append(s.processes, state{
 			startup: &l.startup, owner: owner,
@@ -63,12 +65,19 @@ func (reg *Registry) snapshot() snapshot {
 	return s
 }
 
-// isBlocked reports whether the test has paused a process or holds one of its requests.
-func (reg *Registry) isBlocked(owner *transport.Owner) bool {
-	for _, c := range reg.Servers.Connections() {
-		if c.Owner == owner && (c.Blocked.Load() != 0 || reg.Faults.Paused(owner.FullName, c.NodeID(), wire.EndTxn)) {
-			return true
+// blockedProcesses returns a function that reports whether the test has paused a process or holds one
+// of its requests. It lists the connections only once.
+func (reg *Registry) blockedProcesses() func(*transport.Owner) bool {
+	var conns map[*transport.Owner][]*transport.Conn
+	return func(owner *transport.Owner) bool {
+		if conns == nil {
+			conns = map[*transport.Owner][]*transport.Conn{}
+			for _, c := range reg.Servers.Connections() {
+				conns[c.Owner] = append(conns[c.Owner], c)
+			}
 		}
+		return slices.ContainsFunc(conns[owner], func(c *transport.Conn) bool {
+			return c.Blocked.Load() != 0 || reg.Faults.Paused(owner.FullName, c.NodeID(), wire.EndTxn)
+		})
 	}
-	return false
 }

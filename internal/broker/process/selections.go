@@ -100,12 +100,15 @@ func (reg *Registry) Joiners(group string) []Joiner {
 }
 
 func (s snapshot) joiners(group string) (all []Joiner) {
+	var members *memberStarts
 	for _, p := range s.processes {
 		if !p.isNewTo(group) || !p.isAvailableTo(group) {
 			continue
 		}
-		isSimilarMember := func(other state) bool { return other.joined[group] && p.startsLike(other) }
-		mayJoin := !p.hasBegun || slices.ContainsFunc(s.processes, isSimilarMember)
+		if members == nil {
+			members = s.memberStarts(group)
+		}
+		mayJoin := !p.hasBegun || members.include(p)
 		if mayJoin && !s.isBlocked(p.owner) {
 			all = append(all, Joiner{p.owner, p.Scope, p.started})
 		}
@@ -120,15 +123,53 @@ func (p state) isNewTo(group string) bool {
 	return len(p.expected) == 0 && !p.joined[group] && !isRuledOut
 }
 
-// startsLike reports whether another process has also done all that this one has done so far. Both may
+// memberStarts describes how the processes that have joined one group have started.
+type memberStarts struct {
+	byGroup     map[string][]*startup // those that have also joined another group
+	workedFirst bool                  // one of them produced or fetched before its first join
+}
+
+func (s snapshot) memberStarts(group string) *memberStarts {
+	m := &memberStarts{byGroup: map[string][]*startup{}}
+	for _, p := range s.processes {
+		if !p.joined[group] {
+			continue
+		}
+		m.workedFirst = m.workedFirst || p.workedFirst
+		for other := range p.joined {
+			if other != group {
+				m.byGroup[other] = append(m.byGroup[other], p.startup)
+			}
+		}
+	}
+	return m
+}
+
+// include reports whether a member has also done all that another process has done so far. Both may
 // then be instances of a service that has several groups, or that produces or fetches before it joins.
-func (p state) startsLike(other state) bool {
+func (m *memberStarts) include(p state) bool {
+	if len(p.joined) == 0 {
+		return m.workedFirst
+	}
+	var fewest []*startup
+	for group := range p.joined {
+		switch candidates := m.byGroup[group]; {
+		case len(candidates) == 0:
+			return false
+		case fewest == nil || len(candidates) < len(fewest):
+			fewest = candidates
+		}
+	}
+	return slices.ContainsFunc(fewest, p.hasOnlyGroupsOf)
+}
+
+func (p state) hasOnlyGroupsOf(other *startup) bool {
 	for group := range p.joined {
 		if !other.joined[group] {
 			return false
 		}
 	}
-	return len(p.joined) > 0 || other.workedFirst
+	return true
 }
 
 // Consumer is a running application that is or was in a group.

@@ -24,13 +24,14 @@ func (t Transaction) String() string {
 func (reg *Registry) ActiveTransactions() (all []Transaction) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
+	isBlocked := reg.blockedProcesses()
 	for id, from := range reg.transactions {
 		owner := from.owner
 		l := reg.latest[owner]
 		if l == nil || owner.CutOff.Load() {
 			continue
 		}
-		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.isBlocked(owner) {
+		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !isBlocked(owner) {
 			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
 		}
 	}
