@@ -138,6 +138,44 @@ func TestStopWaitsForTheProcessThatMeetsTheExpectation(t *testing.T) {
 	})
 }
 
+// instanceOf runs a consumer after each delay.
+func instanceOf(delays ...time.Duration) func(context.Context, *fakekafka.Process) error {
+	return func(ctx context.Context, p *fakekafka.Process) (err error) {
+		errs := make(chan error)
+		for _, delay := range delays {
+			time.AfterFunc(delay, func() { errs <- ranging()(ctx, p) })
+		}
+		for range delays {
+			err = errors.Join(err, <-errs)
+		}
+		return err
+	}
+}
+
+func TestStopWaitsForAnInstanceWithSeveralConsumers(t *testing.T) {
+	const s, ms = time.Second, time.Millisecond
+	for name, c := range map[string]struct{ first, second []time.Duration }{
+		"as many":       {[]time.Duration{0, 0}, []time.Duration{2 * s, 2 * s}},
+		"one is late":   {[]time.Duration{0, 0}, []time.Duration{s, 3 * s}},
+		"more":          {[]time.Duration{0}, []time.Duration{2 * s, 2 * s, 2 * s}},
+		"more, in turn": {[]time.Duration{0}, []time.Duration{2000 * ms, 2200 * ms, 2400 * ms}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+				g := k.Group("g")
+				g.ExpectMembers(4)
+				a := k.Go("a", instanceOf(c.first...))
+				awaitWaitingJoins(t, g, len(c.first))
+				k.Go("b", instanceOf(c.second...))
+				a.Stop()
+				require.Equal(t, 1, countEvents(g, groups.EventExpectationMet, ""), g.Timeline())
+				require.NotRegexp(t, "because its process is stopping|blocked the stop of|joined within", g.Timeline())
+				g.AwaitStable(t, len(c.second))
+			})
+		})
+	}
+}
+
 func TestOwnerEndsTheExpectationThatBlocksItsStop(t *testing.T) {
 	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 		g := k.Group("g")

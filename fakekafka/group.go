@@ -216,7 +216,8 @@ func (g *Group) AwaitStable(tb testing.TB, n int) {
 //
 // A stopping process leaves while the other members keep waiting. If its client cannot leave within
 // 1 s, for example because it owns partitions, the group continues as it does after WaitLimit.
-// [App.Stop] first waits up to half of WaitLimit if starting processes could bring the group to n.
+// [App.Stop] first waits up to half of WaitLimit if starting processes could bring the group to n. A
+// process that has yet to join can add any number of members.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members, as AwaitStable
 // does, but returns at once. The request has no time limit, and ends with the next admission or

@@ -1,7 +1,6 @@
 package coordinator
 
 import (
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -24,6 +23,8 @@ const (
 	stoppingRetry = 100 * time.Millisecond
 	// stoppingLimit is how long a stop may last before a join that still waits ends the expectation.
 	stoppingLimit = time.Second
+	// siblingGrace is how long after a process's latest join another of its consumers may follow.
+	siblingGrace = 300 * time.Millisecond
 )
 
 // StopBegan records that a process is stopping. It may be called on any goroutine, and does not block.
@@ -82,8 +83,8 @@ func (co *Groups) releaseJoin(wall time.Time, sh *shard, s groups.State, member 
 	awaitsStarts := !owner.InCleanup() && wall.Before(began.Add(expected.Limit/2))
 	retryAt, endAt := c.lastRequest.Add(stoppingRetry), began.Add(stoppingLimit)
 	switch {
-	case awaitsStarts && co.comingSize(s) >= expected.N:
-		// The expectation is about to be met. If the member left first, the others would keep waiting.
+	case awaitsStarts && co.mayReach(wall, s, expected.N, c):
+		// If the member left before the expectation is met, the others would keep waiting.
 		return wall.Add(stoppingRetry)
 	case !wall.Before(endAt):
 		co.endExpectation(sh, s.ID, owner.Name)
@@ -101,16 +102,28 @@ func (co *Groups) releaseJoin(wall time.Time, sh *shard, s groups.State, member 
 	return next
 }
 
-// comingSize returns the size of a group once each process that is starting has joined it.
-func (co *Groups) comingSize(s groups.State) int {
-	// A process counts as starting until its first join has a response.
-	joined := map[*transport.Owner]bool{}
-	for _, client := range co.clients.Group(s.ID).Clients() {
-		if c := connected(client); c != nil {
-			joined[c.conn.Owner] = true
+// mayReach reports whether the processes that are starting could bring a group to n members. Nothing
+// shows how many consumers a process has before they have joined.
+func (co *Groups) mayReach(wall time.Time, s groups.State, n int, stopping *connClient) bool {
+	clients := co.clients.Group(s.ID)
+	if latest := clients.LastNewcomer(); latest.ClientID != stopping.ID && wall.Sub(latest.At) < siblingGrace {
+		return true
+	}
+	sizes, largest := map[*transport.Owner]int{}, 0
+	for _, client := range clients.Clients() {
+		if c := connected(client); c != nil && c.conn.Owner != nil {
+			sizes[c.conn.Owner]++
+			largest = max(largest, sizes[c.conn.Owner])
 		}
 	}
-	return len(s.Members) + len(slices.DeleteFunc(co.starting(s.ID), func(o *transport.Owner) bool { return joined[o] }))
+	size := len(s.Members)
+	for _, owner := range co.starting(s.ID) { // a process is starting until its first join has a response
+		if sizes[owner] == 0 {
+			return true
+		}
+		size += largest - sizes[owner] // the instances of a service usually have as many consumers
+	}
+	return size >= n
 }
 
 // canRetryJoin reports whether a client takes MEMBER_ID_REQUIRED as a normal step of its join. One
