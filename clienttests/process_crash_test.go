@@ -190,6 +190,30 @@ func TestCrashedWriterGetsNetworkErrorsAndBacksOff(t *testing.T) {
 	}, fakekafka.Brokers(3), fakekafka.Topic("in", 1))
 }
 
+func TestCrashedWriterWithABacklogReturnsAtOnce(t *testing.T) {
+	for name, async := range map[string]bool{"sync": false, "async": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+				slow, returned := k.On(fakekafka.Produce).Delay(time.Second), make(chan struct{})
+				app := k.Go("relay", func(ctx context.Context, p *fakekafka.Process) error {
+					defer close(returned)
+					transport := &kafka.Transport{Dial: p.DialContext}
+					defer transport.CloseIdleConnections()
+					w := &kafka.Writer{Addr: kafka.TCP(p.Addrs()...), Topic: "in", Transport: transport, RequiredAcks: kafka.RequireAll, BatchSize: 1, Async: async}
+					defer w.Close()
+					return w.WriteMessages(ctx, make([]kafka.Message, 3000)...)
+				})
+				slow.AwaitCount(t, 1)
+				crashed := time.Now()
+				app.Crash()
+				<-returned
+				require.Less(t, time.Since(crashed), 200*time.Millisecond) // the first batch has one backoff
+			}, fakekafka.Topic("in", 1))
+		})
+	}
+}
+
 func TestOwnClientsOfATestAreRefusedAfterACrash(t *testing.T) {
 	t.Parallel()
 	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"syscall"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
@@ -34,18 +35,31 @@ func (p *Process) refuseDial(network string) error {
 	case goroutines.StartedBy(goroutines.FranzGo) && !needsBackoff(p.lateDials.Add(1)):
 		// franz-go retries a *net.OpError or an *os.SyscallError for up to a minute, and EndTxn forever.
 		return fmt.Errorf("dial %s: connect: %w: %s", network, syscall.ECONNREFUSED, ended)
-	case goroutines.StartedBy(goroutines.KafkaGo) && p.in.Label.MarksCaller() && !needsBackoff(p.lateDials.Add(1)):
+	case goroutines.StartedBy(goroutines.KafkaGo) && p.in.Label.MarksCaller():
+		time.Sleep(p.writerPause(p.lateDials.Add(1)))
 		// A Writer retries whatever matches ECONNREFUSED, and its Close waits for all attempts.
 		return &net.OpError{Op: "dial", Net: network, Err: errors.New(refused.Err.Error())}
 	}
 	return refused
 }
 
-// needsBackoff reports whether a client's nth dial after the end gets an error that it retries.
-// Only such an error makes it pause: after others, franz-go repeats InitProducerId, and a service
-// may repeat a write of kafka-go, in a loop that stops the clock of a bubble. A client
-// that is closing needs far fewer dials than quickDials.
-func needsBackoff(n int64) bool {
-	const quickDials = 500
-	return n > quickDials && n%2 == 0
+// quickDials is how many dials after the end of an incarnation never pause. A loop without a pause
+// would stop the clock of a bubble.
+const quickDials = 500
+
+// needsBackoff reports whether franz-go's nth dial after the end gets an error that it retries. Only
+// such an error makes it pause: after others, it repeats InitProducerId at once.
+func needsBackoff(n int64) bool { return n > quickDials && n%2 == 0 }
+
+// writerPause returns the pause of kafka-go's nth dial after the end. A service may repeat its writes
+// forever. A Writer that is closing only dials once for each batch that is left.
+func (p *Process) writerPause(n int64) time.Duration {
+	const dialsPerPause = 25 // the search for Close is expensive
+	switch {
+	case n <= quickDials || n%dialsPerPause != 0:
+		return 0
+	case p.in.Label.IsIn(goroutines.KafkaGo + ".(*Writer).Close"):
+		return 100 * time.Microsecond
+	}
+	return 100 * time.Millisecond
 }

@@ -33,6 +33,21 @@ func profile() map[Label][]group {
 	return all
 }
 
+// IsIn reports whether a goroutine with the label is in a call of a function, which is given with its
+// import path. It briefly stops the program.
+func (l Label) IsIn(function string) bool {
+	for _, g := range profile()[l] {
+		for frames, more := runtime.CallersFrames(g.stack), true; more; {
+			var f runtime.Frame
+			f, more = frames.Next()
+			if f.Function == function {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 func parseGroup(line string) (g group) {
 	count, addresses, _ := strings.Cut(line, " @ ")
 	for address := range strings.FieldsSeq(addresses) {
