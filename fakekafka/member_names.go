@@ -15,6 +15,10 @@ import (
 func (g *Group) lookUp(name string) (found []MemberState, err error) {
 	g.k.core.Backend.Look(func() {
 		s, ok := g.k.core.Backend.GroupState(g.id)
+		if !ok && !g.k.IsReal() && g.k.core.Backend.Unled(g.id) {
+			err = fmt.Errorf("the coordinator of group %q is not running", g.id)
+			return
+		}
 		if !ok && !g.k.IsReal() {
 			err = fmt.Errorf("there is no group %q; %s", g.id, g.k.diagnose().ExistingGroups())
 			return

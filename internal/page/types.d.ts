@@ -32,6 +32,7 @@ interface Schema { version: number; id: number; type: string; schema: string; re
 interface SchemaReference { name: string; subject: string; version: number }
 
 interface GroupSummary { id: string; protocol: string; state: string; epoch: number; member_count: number; lag: number }
+interface GroupList { groups: GroupSummary[]; gap: string } // gap is only for the page
 interface Group extends GroupSummary {
   assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[];
   disconnected: string[]; // only for the page; see pageGroup in ../api/group_page.go

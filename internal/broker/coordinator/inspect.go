@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
@@ -36,6 +37,12 @@ func (co *Groups) Has(group string) (ok bool) {
 func (co *Groups) Leaderless(group string) bool {
 	p := co.logOf(protocol.OffsetsTopic, group)
 	return p != nil && p.State.Load().Leader < 0
+}
+
+// AnyLeaderless reports whether Leaderless holds for some group IDs. It runs on the loop.
+func (co *Groups) AnyLeaderless() bool {
+	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
+	return t != nil && slices.ContainsFunc(t.Partitions, func(p *metadata.Partition) bool { return p.State.Load().Leader < 0 })
 }
 
 // shardNow returns a group's shard, or nil if it has none at the moment. It runs on the loop.

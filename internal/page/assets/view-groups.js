@@ -22,10 +22,11 @@ export function groupsView() {
   return {
     node: el("div", "stack", el("h1", {}, "Groups"), el("div", "card", list.node, waiting)),
     async update(cluster) {
-      /** @type {{groups: GroupSummary[]}} */
-      const { groups } = await get("groups");
+      /** @type {GroupList} */
+      const { groups, gap } = await get("groups?for=page");
       list.update(groups);
-      render(waiting, ...waitingRows(cluster, ""));
+      list.node.hidden = Boolean(gap) && !groups.length;
+      render(waiting, ...(gap ? [empty("Groups may be missing", gap)] : []), ...waitingRows(cluster, ""));
     },
   };
 }

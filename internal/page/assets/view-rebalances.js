@@ -32,13 +32,14 @@ export function rebalancesView(id, signal) {
   return {
     node: el("div", {}, placeholder, content),
     async update(cluster) {
-      /** @type {{groups: GroupSummary[]}} */
-      const { groups } = await get("groups");
+      /** @type {GroupList} */
+      const { groups, gap } = await get("groups?for=page");
       id ||= (groups.find((g) => g.member_count) ?? groups[0])?.id ?? "";
       const exists = groups.some((g) => g.id === id);
       placeholder.hidden = exists;
       if (!exists) {
         content.hidden = true;
+        if (gap) return render(placeholder, el("h1", {}, "Rebalances"), el("div", "card", empty("Groups may be missing", gap)));
         return render(placeholder, el("h1", {}, "Rebalances"), el("div", "card", empty(id ? `Waiting for group ${id}` : "No consumer groups yet",
           `Connect a consumer with a group.id to ${cluster.brokers[0]}. The chart then shows who owns each partition over time.`),
         ...waitingRows(cluster, id)));

@@ -50,7 +50,7 @@ func (s *server) chart(r *http.Request) (any, error) {
 		return nil, err
 	}
 	c := s.recorders.get(s.k, g.ID()).Chart()
-	if r.URL.Query().Get("for") != "page" { // neither this parameter nor the field is public API
+	if !isForPage(r) { // neither this parameter nor the field is public API
 		c.Skipped = nil
 	}
 	return c, nil

@@ -17,7 +17,7 @@ type pageGroup struct {
 
 // getGroupOrPageGroup is getGroup, unless the request has for=page.
 func (s *server) getGroupOrPageGroup(r *http.Request) (any, error) {
-	if r.URL.Query().Get("for") != "page" {
+	if !isForPage(r) {
 		return s.getGroup(r)
 	}
 	g, err := s.group(r)
@@ -26,4 +26,16 @@ func (s *server) getGroupOrPageGroup(r *http.Request) (any, error) {
 	}
 	absences := s.core.Embedded().Groups.Absences(g.ID()).Open
 	return pageGroup{s.describeGroup(g), convert(absences, func(a core.Absence) string { return a.Member })}, nil
+}
+
+func isForPage(r *http.Request) bool { return r.URL.Query().Get("for") == "page" }
+
+// gapInGroups says why the list of groups may be incomplete, or returns "".
+func (s *server) gapInGroups() (why string) {
+	s.core.Backend.Look(func() {
+		if s.core.Embedded().Groups.AnyLeaderless() {
+			why = "a group coordinator is not running, so its groups are not listed; start the stopped brokers"
+		}
+	})
+	return why
 }

@@ -118,16 +118,28 @@ func (s *server) processEnd(group, member string) string {
 // group returns the group in the request's path, which must exist.
 func (s *server) group(r *http.Request) (*fakekafka.Group, error) {
 	g := s.k.Group(r.PathValue("group"))
-	if g.State().State == "" {
+	var exists, isUnled bool
+	s.core.Backend.Look(func() { // together, because a broker may start in between
+		_, exists = s.core.Backend.GroupState(g.ID())
+		isUnled = s.core.Backend.Unled(g.ID())
+	})
+	switch {
+	case isUnled:
+		return nil, conflict(fmt.Errorf("the coordinator of group %.255q is not running; start the stopped brokers", g.ID()))
+	case !exists:
 		return nil, notFound(fmt.Errorf("there is no group %.255q", g.ID()))
 	}
 	return g, nil
 }
 
-func (s *server) listGroups(*http.Request) (any, error) {
-	return object{"groups": convert(s.k.Groups(), func(g *fakekafka.Group) groupSummary {
+func (s *server) listGroups(r *http.Request) (any, error) {
+	list := object{"groups": convert(s.k.Groups(), func(g *fakekafka.Group) groupSummary {
 		return summarize(g.State(), g.LagByPartition())
-	})}, nil
+	})}
+	if isForPage(r) {
+		list["gap"] = s.gapInGroups()
+	}
+	return list, nil
 }
 
 // topicGroups lists the groups that subscribe to a topic or have offsets in it.

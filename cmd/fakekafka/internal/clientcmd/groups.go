@@ -28,7 +28,10 @@ Flags:
 `
 
 // groupList is the response of GET groups, which has no members or offsets.
-type groupList struct{ Groups []groupInfo }
+type groupList struct {
+	Groups []groupInfo
+	Gap    string // with for=page: why groups may be missing
+}
 
 // groupInfo is the response of GET groups/G.
 type groupInfo struct {
@@ -61,14 +64,16 @@ type memberInfo struct {
 
 func listGroups(ctx context.Context, in *inspection) error {
 	var list groupList
-	if err := in.get(ctx, "groups", &list); err != nil {
+	if err := in.get(ctx, "groups?for=page", &list); err != nil {
 		return err
 	}
+	delete(in.fields, "gap") // it is not part of the public JSON
+	in.warning = list.Gap
 	in.tables.start("GROUP", "PROTOCOL", "STATE", "MEMBERS", "LAG")
 	for _, g := range list.Groups {
 		in.tables.row(g.ID, g.Protocol, g.State, g.MemberCount, g.Lag)
 	}
-	if len(list.Groups) == 0 {
+	if len(list.Groups) == 0 && list.Gap == "" {
 		in.note = "there are no groups on " + in.client.cluster.Brokers[0] + "; a group appears when a consumer joins it or commits an offset"
 	}
 	return nil

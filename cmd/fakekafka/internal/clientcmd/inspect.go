@@ -53,6 +53,9 @@ func (i *inspector) run(ctx context.Context, env Env, c *client, name string) (e
 	} else {
 		err = in.printTables()
 	}
+	if in.warning != "" {
+		env.note("%s", in.warning)
+	}
 	if isBrokenPipe(err) { // as under "head"
 		return nil
 	}
@@ -61,12 +64,13 @@ func (i *inspector) run(ctx context.Context, env Env, c *client, name string) (e
 
 // inspection collects the output of one run of an inspector, in both formats.
 type inspection struct {
-	client *client
-	env    Env
-	json   bool
-	fields map[string]json.RawMessage // of all responses
-	tables tables
-	note   string // follows the tables, on standard error
+	client  *client
+	env     Env
+	json    bool
+	fields  map[string]json.RawMessage // of all responses
+	tables  tables
+	note    string // follows the tables, on standard error
+	warning string // the same, but it also follows JSON
 }
 
 // get decodes a response, and adds its fields to the JSON output.

@@ -128,3 +128,23 @@ func TestUnknownNamesAndOtherToolsSyntax(t *testing.T) {
 	}
 	require.ErrorContains(t, Lookup("groups").Parse([]string{""}), "empty")
 }
+
+func TestGroupsWhileTheCoordinatorIsDown(t *testing.T) {
+	t.Parallel()
+	f := start(t, fakekafka.Topic("t", 1))
+	f.Group("billing").SetCommitted("t", map[int32]int64{0: 0})
+	f.Broker(1).Stop()
+	for line, want := range map[string]string{"groups": "^GROUP .*\n$", "groups -json": `^{"groups":\[\]}\n$`} {
+		out, notes, err := f.run(t, "", line)
+		require.NoError(t, err)
+		require.Regexp(t, want, out)
+		require.Equal(t, "fakekafka: a group coordinator is not running, so its groups are not listed; start the stopped brokers\n", notes)
+	}
+	_, _, err := f.run(t, "", "groups billing")
+	require.ErrorContains(t, err, `the coordinator of group "billing" is not running`)
+
+	f.Broker(1).Start()
+	out, notes, _ := f.run(t, "", "groups")
+	require.Contains(t, out, "billing")
+	require.Empty(t, notes)
+}
