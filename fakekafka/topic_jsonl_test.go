@@ -69,7 +69,7 @@ func TestLoadRejectsBadLineAndLoadsNothing(t *testing.T) {
 	for line, want := range map[string]string{
 		`{"value":`:                        "one complete JSON object",
 		`{"value":1} {"value":2}`:          "one complete JSON object",
-		`{"value":"no key","partition":1}`: "the topic rejects the record",
+		`{"value":"no key","partition":1}`: "the topic rejects the record: a compacted topic requires a record key",
 		`{"key":1,"value":"` + strings.Repeat("x", 1000) + `"}`: "the topic rejects the record",
 		`[1]`:                                  "expected a JSON object",
 		`null`:                                 "expected a JSON object",

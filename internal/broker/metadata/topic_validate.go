@@ -26,8 +26,13 @@ func (st *Store) CheckRecord(topic string, r partitionlog.Record) error {
 	}
 	now := st.Clock.RecordTime().UnixMilli()
 	empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
-	if _, rejected := empty.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs}); rejected != nil {
-		return fmt.Errorf("the topic rejects the record: %s", rejected.Reason)
+	_, rejected := empty.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs})
+	if rejected == nil {
+		return nil
 	}
-	return nil
+	reason := rejected.Reason
+	if len(rejected.Records) > 0 {
+		reason = rejected.Records[0].Message // Reason has the index in our batch, and the caller has its own number
+	}
+	return fmt.Errorf("the topic rejects the record: %s", reason)
 }
