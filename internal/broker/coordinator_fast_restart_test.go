@@ -340,6 +340,11 @@ func TestFastRestartKeepsTheSessionOfARunningClient(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			b.fetch(b.dial())
 		},
+		"closes the connection of its latest request": func(b *restartBed, m restartedMember) {
+			second := b.dial()
+			second.Do(m.heartbeat)
+			second.Close()
+		},
 		"has an idle connection": func(b *restartBed, m restartedMember) {
 			b.dial().Do(&kmsg.MetadataRequest{})
 			m.Close()
@@ -386,6 +391,55 @@ func TestFastRestartKeepsTheSessionOfARunningClient(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFastRestartCountsTheGraceFromTheLastClose(t *testing.T) {
+	forBothProtocols(t, true, func(b *restartBed) {
+		old, second := b.join("old"), b.dial()
+		second.Do(old.heartbeat)
+		second.Close()
+		time.Sleep(20 * time.Second)
+		b.kill(old)
+		b.askToJoin()
+		time.Sleep(900 * time.Millisecond)
+		require.Empty(b, b.evictions())
+		time.Sleep(6 * time.Second)
+		b.requireEviction()
+	})
+}
+
+func TestFastRestartKeepsAShareMemberThatStillFetches(t *testing.T) {
+	withRestartBed(t, "share", true, func(b *restartBed) {
+		const id = "AAAAAAAAAAAAAAAAAAAAAQ"
+		old, fetcher := b.join(id), b.dial()
+		fetcher.Do(&kmsg.ShareFetchRequest{Version: 1, GroupID: &b.group, MemberID: new(id)})
+		old.Close()
+		b.askToJoin()
+		time.Sleep(20 * time.Second)
+		require.Empty(b, b.evictions())
+		fetcher.Close()
+		time.Sleep(time.Millisecond)
+		b.join("third")
+		b.requireEviction()
+	})
+}
+
+// A waiting fetch with a request behind it keeps the broker from reading the close.
+func TestFastRestartWaitsAgainAfterAnUnreadClose(t *testing.T) {
+	withRestartBed(t, "consumer", true, func(b *restartBed) {
+		b.instance = new("a")
+		b.k.Topic("other").Create(1)
+		old := b.join("old")
+		old.Send(&kmsg.FetchRequest{Version: 4, ReplicaID: -1, MinBytes: 1, MaxBytes: 1, MaxWaitMillis: 500, Topics: []kmsg.FetchRequestTopic{
+			{Topic: "other", Partitions: []kmsg.FetchRequestTopicPartition{{}}},
+		}})
+		old.Send(&kmsg.MetadataRequest{})
+		time.Sleep(time.Millisecond)
+		old.Close()
+		time.Sleep(time.Millisecond)
+		b.join("new") // it fails on UNRELEASED_INSTANCE_ID
+		b.requireEviction()
+	})
 }
 
 func TestFastRestartAfterAMemberHasRecoveredFromAFault(t *testing.T) {

@@ -106,6 +106,9 @@ func (co *Groups) detectAbsence(m membership, isGone bool) {
 	if c.Link().Crashed { // the end of a supervised process has an event of its own
 		return
 	}
+	if lastToClose(clients.Connections(m.member)).IsOpen() {
+		return
+	}
 	from := time.Unix(0, c.disconnect.at.Load())
 	if !isGone && !clients.MissesHeartbeats(time.Now(), m.member, co.Clock.Now().Sub(from)) {
 		return

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
@@ -74,11 +76,15 @@ func (co *Groups) disconnected(s groups.State, newcomer string) (all []Disconnec
 		if c == nil || c.conn.IsOpen() || c.Link().Crashed {
 			continue
 		}
-		d := Disconnected{MemberState: m, Why: ClosedAll, Since: c.conn.ClosedAt()}
+		last := lastToClose(clients.Connections(m.ID))
+		if last.IsOpen() {
+			continue
+		}
+		d := Disconnected{MemberState: m, Why: ClosedAll, Since: last.ClosedAt()}
 		hasOwnID := usersOfID[c.ID] == 1 && !clientprofile.IsDefaultClientID(c.ID)
 		deliveries, _ := co.ledger.Group(s.ID)
 		switch {
-		case co.isCutOff(sh, c):
+		case co.isCutOff(sh, c), last.WasCutOff():
 			d.Why = CutOff
 		case deliveries.HasFetchConnection(m.ID), hasOwnID && co.Journal.Clients.IsConnected(c.conn.ClientKey()):
 			d.Why = OtherConnection
@@ -88,6 +94,20 @@ func (co *Groups) disconnected(s groups.State, newcomer string) (all []Disconnec
 		all = append(all, d)
 	}
 	return all
+}
+
+// lastToClose returns an open connection of a member, or else the one that has closed last.
+func lastToClose(clients []*members.Client) (last *transport.Conn) {
+	for _, client := range clients {
+		conn := connected(client).conn
+		if conn.IsOpen() {
+			return conn
+		}
+		if last == nil || conn.ClosedAt().After(last.ClosedAt()) {
+			last = conn
+		}
+	}
+	return last
 }
 
 // noticedAt returns when a running client would use a new connection at the latest, apart from the

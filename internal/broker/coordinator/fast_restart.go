@@ -3,10 +3,12 @@ package coordinator
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -16,6 +18,10 @@ import (
 
 // restartCheckInterval is how often FastRestart looks for members that a group waits for.
 const restartCheckInterval = 100 * time.Millisecond
+
+// maxJoinWaits is how often one join waits. A wait can reveal a close that the broker had not read, or
+// another member can disconnect meanwhile.
+const maxJoinWaits = 3
 
 // sessionSkipped marks the shortcut in the timeline.
 const sessionSkipped = "its client has no connection left; -fast-restart skipped its session timeout"
@@ -88,6 +94,7 @@ func (f *FastRestart) Stage(r *transport.Request, next transport.Handler) (proto
 		}
 	}
 	f.noteProducer(r)
+	f.noteShareMember(r)
 	resp, err := next(r)
 	if join, ok := resp.(*kmsg.JoinGroupResponse); ok && wire.Code(join.ErrorCode) == wire.MemberIDRequired {
 		f.notePending(r, join.MemberID)
@@ -119,13 +126,20 @@ func (f *FastRestart) beforeJoin(r *transport.Request, joiner wire.Member) error
 			delete(f.delayed, group)
 		}
 	})
+	for i := 0; i < maxJoinWaits && wait > 0 && err == nil; i++ {
+		wait, err = f.delayJoin(r, joiner, wait)
+	}
+	return err
+}
+
+// delayJoin waits, and then returns the result of makeWay.
+func (f *FastRestart) delayJoin(r *transport.Request, joiner wire.Member, wait time.Duration) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
 	if err := r.WaitFor(ctx.Done(), transport.DropRequest); err != nil {
-		return err
+		return 0, err
 	}
-	_, err = eventloop.Call(f.co.Loop, func() time.Duration { return f.makeWay(r, joiner) })
-	return err
+	return eventloop.Call(f.co.Loop, func() time.Duration { return f.makeWay(r, joiner) })
 }
 
 // makeWay removes the members that are gone, and returns how long the join should wait for others.
@@ -133,8 +147,8 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 	group, isClassic := wire.GroupOf(r.Body), r.Key == wire.JoinGroup
 	s, _ := f.co.State(group)
 	// The broker may read a close at any moment. If this check came second, both could miss it.
-	hasUnreadClose := slices.ContainsFunc(f.co.clients.Group(group).Clients(), func(c *members.Client) bool {
-		return c.Link().Open && c.Abandoned()
+	hasUnreadClose := slices.ContainsFunc(s.Members, func(m groups.MemberState) bool {
+		return isCloseUnread(f.co.clients.Group(group).Connections(m.ID))
 	})
 	candidates := slices.DeleteFunc(f.co.disconnected(s, r.ClientID), func(d Disconnected) bool {
 		return d.Why != ClosedAll || d.ID == joiner.ID
@@ -155,6 +169,39 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 		return 0 // the others need a heartbeat interval to rejoin, and Run acts meanwhile
 	}
 	return wait
+}
+
+// isCloseUnread reports whether a client has closed all of a member's connections, and the broker has
+// yet to notice that for one of them.
+func isCloseUnread(clients []*members.Client) bool {
+	open := slices.DeleteFunc(clients, func(c *members.Client) bool { return !c.Link().Open })
+	return len(open) > 0 && !slices.ContainsFunc(open, func(c *members.Client) bool { return !c.Abandoned() })
+}
+
+// shareMember is the member that a connection has last named in a request to a partition's leader.
+type shareMember membership
+
+// noteShareMember records the connections on which a member of a share group fetches and acknowledges.
+// Only the first of a series of such requests enters the loop.
+func (f *FastRestart) noteShareMember(r *transport.Request) {
+	var group, member *string
+	switch req := r.Body.(type) {
+	case *kmsg.ShareFetchRequest:
+		group, member = req.GroupID, req.MemberID
+	case *kmsg.ShareAcknowledgeRequest:
+		group, member = req.GroupID, req.MemberID
+	}
+	if group == nil || member == nil {
+		return
+	}
+	last := transport.Slot[shareMember](r.Session)
+	if *last == (shareMember{*group, *member}) {
+		return
+	}
+	m := shareMember{strings.Clone(*group), strings.Clone(*member)} // they may refer to the request's frame
+	*last = m
+	client := f.co.senderOf(r)
+	f.co.Loop.Post(func() { f.co.clients.Group(m.group).NoteSender(m.member, client) })
 }
 
 // pendingMember is the latest member ID that a connection has received with MEMBER_ID_REQUIRED.

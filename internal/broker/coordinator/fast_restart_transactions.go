@@ -74,14 +74,14 @@ func (f *FastRestart) forgetProducers() {
 
 // abortTransactions aborts the open transactions whose connections closed together with a member's.
 func (f *FastRestart) abortTransactions(group string, d Disconnected) {
-	member := connected(f.co.clients.Group(group).Client(d.ID))
+	member := lastToClose(f.co.clients.Group(group).Connections(d.ID))
 	if member == nil { // the removal of another member has ended the rebalance without this one
 		return
 	}
 	tc, now := f.co.txns, f.co.Clock.Now()
 	for _, id := range sorted.Keys(f.producers) {
 		sh, _ := tc.shardOf(id)
-		if sh == nil || !closedWith(member.conn, f.producers[id]) {
+		if sh == nil || !closedWith(member, f.producers[id]) {
 			continue
 		}
 		if effects, err := sh.Abort(now, id, transactionSkipped); err == nil { // it fails if none is open

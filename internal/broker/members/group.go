@@ -127,6 +127,9 @@ func (g *Group) State(sh Shard) (s model.State, ok bool) {
 func (g *Group) bind(member string, c *Client) (previous *Client) {
 	if r := g.joined[member]; r != nil {
 		previous, r.client = r.client, c
+		if previous != c {
+			r.addOther(previous)
+		}
 		return previous
 	}
 	if g.joined == nil {
@@ -158,6 +161,7 @@ func (g *Group) Dispatched(wall time.Time, sh Shard, req *Request) {
 		g.newcomer = Newcomer{req.Sender.ID, wall}
 	}
 	if commit, ok := req.Body.(*kmsg.TxnOffsetCommitRequest); ok {
+		g.NoteSender(commit.MemberID, req.Sender)
 		if r := g.joined[commit.MemberID]; r != nil && r.isPaced() {
 			r.pace.outOfTurn = true // franz-go follows it with an extra heartbeat
 		}
@@ -190,6 +194,7 @@ func (g *Group) Responded(wall time.Time, req *Request, resp kmsg.Response, reje
 	case r == nil || r.client != req.Sender:
 	case rejected && req.previous != nil && req.previous.ID != req.Sender.ID:
 		r.client = req.previous // another client cannot take over a member just by naming it
+		r.others = slices.DeleteFunc(r.others, func(c *Client) bool { return c == r.client })
 	case !r.client.Scripted:
 		r.pace.respond(wall, resp)
 		// A consumer group keeps a fenced classic member, and no event reports the rejection.

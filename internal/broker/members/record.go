@@ -62,6 +62,7 @@ type record struct {
 	backsOff bool      // its join has ended a long hold, after which the client may disconnect
 
 	// These fields apply while it is joined.
+	others   []*Client // its clients on other connections; closed ones stay until it changes connections
 	pace     pace
 	rejoins  bool // a fence has rejected its classic request, and it has sent no JoinGroup since
 	outlives bool // another member of its process has left without it
