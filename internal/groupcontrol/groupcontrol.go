@@ -5,6 +5,7 @@
 package groupcontrol
 
 import (
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -15,10 +16,12 @@ type Store struct{ byGroup map[string]Controls }
 
 // Controls holds the active controls of one group.
 type Controls struct {
-	Holds    []string // the held steps, each listed once for each of its holds
-	Expect   Expectation
-	Fenced   map[string]bool // the members whose next request fails
-	Lockstep bool
+	Holds  []string // the held steps, each listed once for each of its holds
+	Expect Expectation
+	Fenced map[string]bool // the members whose next request fails
+	// Rejoining has the members of a consumer group whose fence has failed a heartbeat, until they rejoin.
+	Rejoining map[string]bool
+	Lockstep  bool
 	// LeaveTogether defers the leaves of a stopping process.
 	LeaveTogether bool
 }
@@ -42,7 +45,7 @@ func Of(s *Store, group string) Controls { return s.byGroup[group] }
 func Update(s *Store, group string, change func(*Controls)) {
 	c := s.byGroup[group]
 	change(&c)
-	if isEmpty := len(c.Holds)+len(c.Fenced)+c.Expect.N == 0 && !c.Lockstep && !c.LeaveTogether; isEmpty {
+	if isEmpty := len(c.Holds)+len(c.Fenced)+len(c.Rejoining)+c.Expect.N == 0 && !c.Lockstep && !c.LeaveTogether; isEmpty {
 		delete(s.byGroup, group)
 		return
 	}
@@ -50,6 +53,15 @@ func Update(s *Store, group string, change func(*Controls)) {
 		s.byGroup = map[string]Controls{}
 	}
 	s.byGroup[group] = c
+}
+
+// Release removes one hold of a step, and reports whether that was the last.
+func Release(s *Store, group, step string) (wasLast bool) {
+	if i := slices.Index(Of(s, group).Holds, step); i >= 0 {
+		Update(s, group, func(c *Controls) { c.Holds = slices.Delete(c.Holds, i, i+1) })
+		return !slices.Contains(Of(s, group).Holds, step)
+	}
+	return false
 }
 
 // Groups returns the sorted IDs of the groups that have controls.

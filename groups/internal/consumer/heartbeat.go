@@ -170,7 +170,11 @@ func (co *Coordinator) process(r *request, req *kmsg.ConsumerGroupHeartbeatReque
 	var a attributes
 	if m != nil {
 		if !r.replaces && g.controls.TakeFence(g.id, m.id) {
+			g.controls.AwaitRejoin(g.id, m.id)
 			return m.rejectFenced()
+		}
+		if r.joins {
+			g.controls.NoteRejoin(g.id, m.id)
 		}
 		// The previous epoch is accepted as the retry of a lost response, if the member owns no more
 		// than it was given.

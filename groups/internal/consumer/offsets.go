@@ -20,6 +20,9 @@ func (g *Group) ValidateCommit(c directory.Commit) int16 {
 		return errcode.UnknownMemberID
 	case !c.Transactional && c.Version < 9 && !m.usesClassic():
 		return errcode.UnsupportedVersion // older versions do not have this protocol's errors
+	case !m.usesClassic() && g.controls.IsFenced(g.id, m.id):
+		// Kafka removes a member that it fences. Clients would retry STALE_MEMBER_EPOCH after their rejoin.
+		return errcode.UnknownMemberID
 	case c.Epoch == m.Epoch: // Kafka does not check whether the member owns the partitions
 		return errcode.None
 	case c.Epoch < m.Epoch && g.ownedSince(m, c):

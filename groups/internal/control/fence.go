@@ -24,18 +24,45 @@ func (e *Enforcer) TakeFence(group, member string) bool {
 	return true
 }
 
+// AwaitRejoin keeps a member fenced for IsFenced, after its fence has failed a heartbeat.
+func (e *Enforcer) AwaitRejoin(group, member string) {
+	groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) {
+		if c.Rejoining == nil {
+			c.Rejoining = map[string]bool{}
+		}
+		c.Rejoining[member] = true
+	})
+}
+
+// IsFenced reports whether a member has been fenced and has not rejoined since.
+func (e *Enforcer) IsFenced(group, member string) bool {
+	c := groupcontrol.Of(e.store, group)
+	return c.Fenced[member] || c.Rejoining[member]
+}
+
+// NoteRejoin undoes AwaitRejoin.
+func (e *Enforcer) NoteRejoin(group, member string) {
+	if groupcontrol.Of(e.store, group).Rejoining[member] {
+		groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) { delete(c.Rejoining, member) })
+	}
+}
+
 // DropStaleFences ends the fences of the members that a step has removed or replaced.
 func (e *Enforcer) DropStaleFences(events []model.Event) {
+	drop := func(group, member string) {
+		e.TakeFence(group, member)
+		e.NoteRejoin(group, member)
+	}
 	for i := range events {
 		switch ev := &events[i]; ev.Kind {
 		case model.EventLeft, model.EventExpired, model.EventEvicted:
-			e.TakeFence(ev.Group, ev.Member)
+			drop(ev.Group, ev.Member)
 		case model.EventJoined: // an earlier coordinator may have had a member with this ID
-			e.TakeFence(ev.Group, ev.Member)
+			drop(ev.Group, ev.Member)
 		case model.EventReplaced:
-			e.TakeFence(ev.Group, ev.Replaces)
+			drop(ev.Group, ev.Replaces)
 		case model.EventConverted: // the group has new members under the old IDs
-			groupcontrol.Update(e.store, ev.Group, func(c *groupcontrol.Controls) { c.Fenced = nil })
+			groupcontrol.Update(e.store, ev.Group, func(c *groupcontrol.Controls) { c.Fenced, c.Rejoining = nil, nil })
 		}
 	}
 }

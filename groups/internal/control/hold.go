@@ -28,12 +28,7 @@ func (e *Enforcer) Hold(group string, step model.Step) { hold(e.store, group, st
 
 // Release ends a hold. The group resumes unless another hold of the step remains.
 func (e *Enforcer) Release(group string, step model.Step) {
-	i := slices.Index(groupcontrol.Of(e.store, group).Holds, string(step))
-	if i < 0 {
-		return
-	}
-	groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) { c.Holds = slices.Delete(c.Holds, i, i+1) })
-	if isHeld(e.store, group, step) {
+	if !groupcontrol.Release(e.store, group, string(step)) {
 		return
 	}
 	resume := e.blocked[heldStep{group, step}]
