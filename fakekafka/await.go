@@ -13,8 +13,14 @@ import (
 // if that returns an error. group is the group that the wait is about, or "".
 func (k *Cluster) await(tb testing.TB, group string, contextForm func(context.Context) error) {
 	tb.Helper()
+	k.awaitAbout(tb, wait.Subject{Group: group}, contextForm)
+}
+
+// awaitAbout is await for any subject.
+func (k *Cluster) awaitAbout(tb testing.TB, about wait.Subject, contextForm func(context.Context) error) {
+	tb.Helper()
 	k.releaseBeforeCleanups()
-	ctx, cancel := k.waits.Limit(tb, group)
+	ctx, cancel := k.waits.Limit(tb, about)
 	defer cancel()
 	if err := contextForm(ctx); err != nil {
 		_ = err.Error() // this finds the goroutines, which beforeFatal may unblock

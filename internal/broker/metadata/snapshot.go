@@ -38,6 +38,7 @@ type Topic struct {
 	Configs    *config.Topic
 	MinISR     MinISR    // derived from Configs
 	Since      time.Time // when it was added to the cluster, in wall-clock time
+	Grown      time.Time // when partitions were last added, in wall-clock time; zero if never
 }
 
 // Broker describes a broker as clients see it.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -118,7 +119,7 @@ func (st *Store) AddPartitions(growths []TopicGrowth) {
 	st.Change(func(m *Snapshot) {
 		for _, g := range growths {
 			grown := *g.Topic
-			grown.Partitions = slices.Clone(g.Topic.Partitions)
+			grown.Partitions, grown.Grown = slices.Clone(g.Topic.Partitions), time.Now()
 			st.addTo(m, &grown, g.Assignments)
 			m.Put(&grown)
 		}

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
@@ -16,11 +17,39 @@ func (c *Checker) AwaitsTarget(id string) bool {
 	if !ok || g.Protocol == groupstate.Classic {
 		return false
 	}
-	isLive := func(m groups.MemberState) bool { return c.broker.Groups.Status(id, m.ID).SendsNext() }
-	if g.testBlocksAssignor() || !slices.ContainsFunc(g.Members, isLive) {
+	if g.testBlocksAssignor() || !slices.ContainsFunc(g.Members, g.isLive) {
 		return false
 	}
 	return g.AssignmentEpoch < g.Epoch || g.regexIsStale()
+}
+
+func (g group) isLive(m groups.MemberState) bool {
+	return g.broker.Groups.Status(g.ID, m.ID).SendsNext()
+}
+
+// findPartitionLimit is how long a member may take to fetch a partition that its client did not know
+// when it was assigned. franz-go waits up to 5 s for metadata, and then as long for its current fetch.
+const findPartitionLimit = 12 * time.Second
+
+// HasNewPartitions reports whether a topic of a live member has grown within findPartitionLimit. A
+// classic group has none, because its leader finds them. It needs the embedded broker.
+func (c *Checker) HasNewPartitions(id string) bool {
+	g, ok := c.group(id)
+	if !ok || g.Protocol == groupstate.Classic {
+		return false
+	}
+	if isUnassigned := g.AssignmentEpoch < g.Epoch; isUnassigned { // AwaitsTarget covers that
+		return false
+	}
+	meta := c.broker.Meta.Load()
+	for _, m := range g.Members {
+		for name := range m.Target {
+			if t := meta.Topic(name); t != nil && time.Since(t.Grown) < findPartitionLimit && g.isLive(m) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // testBlocksAssignor reports whether the group's next assignment waits for a call of the test.

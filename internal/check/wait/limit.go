@@ -17,9 +17,9 @@ import (
 // A limit does not count the time that the broker itself takes, so a wait can outlast it:
 //
 //   - Every limit grows by the time for which lockstep delays an admission for a starting process.
-//   - The default limit also grows while a group waits for its next target assignment. A group's
-//     own wait also continues while a rebalance waits for a live client, which at the default timers
-//     of some clients takes longer than that limit.
+//   - The default limit also grows while a group waits for its next target assignment, or its members
+//     may have yet to find a new partition. A group's own wait also continues while a rebalance waits
+//     for a live client, which at the default timers of some clients takes longer than that limit.
 //
 // The deadline of a context and the timeout of an HTTP request are exact.
 const (
@@ -30,17 +30,24 @@ const (
 	afterChange = 5 * time.Second
 )
 
-// Limit returns the context of an Await call, which is about a group unless that is "". It ends
-// after WaitLimit, or just before the test's deadline if that is earlier. TestFailed ends it too.
-func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.CancelFunc) {
+// Subject is what a wait is about, as far as that extends its default limit. It may be empty.
+type Subject struct {
+	Group string
+	// IsDelayed reports whether the broker delays what the wait needs. It is ignored for a group.
+	IsDelayed func() bool
+}
+
+// Limit returns the context of an Await call. It ends after WaitLimit, or just before the test's
+// deadline if that is earlier. TestFailed ends it too.
+func (r *Runner) Limit(tb testing.TB, about Subject) (context.Context, context.CancelFunc) {
 	began := time.Now()
-	timed, length, cancel := r.timeLimit(tb, group, began)
+	timed, length, cancel := r.timeLimit(tb, about, began)
 	ctx, end := context.WithCancel(timed)
 	return &limit{ctx, span{began, length, end}, timed}, cancel
 }
 
 // timeLimit returns a context that ends when a wait's time is over, and the time that it has at least.
-func (r *Runner) timeLimit(tb testing.TB, group string, began time.Time) (context.Context, time.Duration, context.CancelFunc) {
+func (r *Runner) timeLimit(tb testing.TB, about Subject, began time.Time) (context.Context, time.Duration, context.CancelFunc) {
 	o, remote := r.Cluster.Options, core.RemoteOf(tb)
 	parent, length, isDefault := context.Background(), o.WaitLimit, !o.WaitLimitSet
 	switch {
@@ -64,10 +71,10 @@ func (r *Runner) timeLimit(tb testing.TB, group string, began time.Time) (contex
 		r.awaitAdmissionDelay(ctx, began, length-lead)
 		switch {
 		case !isDefault:
-		case group != "":
-			r.awaitQuietGroup(ctx, group)
+		case about.Group != "":
+			r.awaitQuietGroup(ctx, about.Group)
 		default:
-			r.awaitQuietGroups(ctx)
+			r.awaitQuietGroups(ctx, about.IsDelayed)
 		}
 		end(context.DeadlineExceeded) // it has no effect if ctx has ended
 	})
@@ -93,7 +100,9 @@ func (r *Runner) awaitAdmissionDelay(ctx context.Context, began time.Time, d tim
 // awaitQuietGroup waits until a group has not been changing for afterChange, or ctx ends.
 func (r *Runner) awaitQuietGroup(ctx context.Context, group string) {
 	b, checker := r.embedded(), progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
-	isChanging := func() bool { return b.Groups.AwaitsClient(group) || checker.AwaitsTarget(group) }
+	isChanging := func() bool {
+		return b.Groups.AwaitsClient(group) || checker.AwaitsTarget(group) || checker.HasNewPartitions(group)
+	}
 	for ctx.Err() == nil {
 		quiet, cancel := context.WithTimeout(ctx, afterChange)
 		err := b.Loop.Await(quiet, isChanging)
@@ -109,8 +118,9 @@ func (r *Runner) awaitQuietGroup(ctx context.Context, group string) {
 
 // awaitQuietGroups is awaitQuietGroup for all groups of the scope. A rebalance counts only if it follows
 // a wait for a target. It samples the groups, because reading all of them after each turn would slow
-// the loop down. A change that is shorter than the interval has not used up the limit.
-func (r *Runner) awaitQuietGroups(ctx context.Context) {
+// the loop down. A change that is shorter than the interval has not used up the limit. isDelayed
+// counts as a change too, and may be nil.
+func (r *Runner) awaitQuietGroups(ctx context.Context, isDelayed func() bool) {
 	const interval = 250 * time.Millisecond
 	b, checker := r.embedded(), progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
 	changing := map[string]bool{}
@@ -118,9 +128,13 @@ func (r *Runner) awaitQuietGroups(ctx context.Context) {
 		if concurrent.ClosedWithin(ctx.Done(), min(interval, time.Until(end))) {
 			return
 		}
+		if isDelayed != nil && isDelayed() {
+			end = time.Now().Add(afterChange)
+		}
 		b.Loop.Inspect(func() {
 			for _, id := range r.Cluster.GroupIDs() {
-				if changing[id] = checker.AwaitsTarget(id) || (changing[id] && b.Groups.AwaitsClient(id)); changing[id] {
+				changing[id] = checker.AwaitsTarget(id) || (changing[id] && b.Groups.AwaitsClient(id))
+				if changing[id] || checker.HasNewPartitions(id) {
 					end = time.Now().Add(afterChange)
 				}
 			}
