@@ -248,6 +248,7 @@ func (a *App) Crash() {
 		a.s.Crash()
 		return nil
 	})
+	a.k.settle()
 }
 
 // Restart stops the application if it is running, then starts a new incarnation.

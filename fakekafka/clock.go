@@ -48,8 +48,9 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // too.
 //
 // A member whose connection the broker has closed, or that has closed it to rejoin, gets up to 6 s
-// of wall-clock time to reconnect before it expires. Members that went silent together expire in
-// one step, in order of client ID.
+// of wall-clock time to reconnect before it expires. A kafka-go Reader gets 15 s if the broker has
+// closed it, and so does franz-go under KIP-848 after Kill. Members that went silent together expire
+// in one step, in order of client ID.
 //
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
 // responds; after WaitLimit the error names the client. A timer that ends after d causes no error.

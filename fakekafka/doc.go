@@ -77,6 +77,10 @@
 //	k.FetchSessions().EvictAll()
 //	k.Broker(1).Restart()
 //
+// When such a call returns, later calls, reads and waits see its effect on the broker. It waits until
+// each request that it has freed or ended is handled or waits for something else, but never for a
+// client.
+//
 // An error in such a call also fails the test, so you need not check it. A rule that never acts
 // fails the test too. [Cluster.Join] adds members that the test controls step by step.
 //

@@ -316,7 +316,7 @@ func (f *FaultRule) Hold() *Hold {
 }
 
 // HoldReply handles requests but blocks their responses until the hold is released. Later requests
-// on the same connection also wait.
+// on the same connection also wait. It also applies to a fetch that is already waiting for records.
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.helper.Helper()
 	gate := f.k.embedded().Faults.NewGate("")
@@ -333,7 +333,8 @@ func (f *FaultRule) hold(call string, gate *fault.Gate, a fault.Action) *Hold {
 	return h
 }
 
-// LoseReply handles the request and then closes the connection without a response.
+// LoseReply handles the request and then closes the connection without a response. It also applies
+// to a fetch that is already waiting for records. The records of a lost response do not count as sent.
 func (f *FaultRule) LoseReply() *FaultRule {
 	f.k.helper.Helper()
 	return f.add(".LoseReply()", fault.Action{LoseReply: true})

@@ -259,6 +259,7 @@ func (g *Group) MoveCoordinator(broker int) error {
 
 // ReloadCoordinator makes the group's coordinator reload its state from __consumer_offsets, as
 // after a restart. Waiting requests get NOT_COORDINATOR. Members keep their generation or epoch.
+// As in Kafka, a reload before the end of a classic rebalance undoes a leave or an eviction.
 func (g *Group) ReloadCoordinator() error {
 	g.k.helper.Helper()
 	return g.k.reportError("ReloadCoordinator of group "+g.id, g.k.embedded().Controls.ReloadCoordinator(g.id))

@@ -71,7 +71,8 @@ func (h *Hold) groupID() string {
 	return h.group.id
 }
 
-// Release unblocks everything and ends the hold.
+// Release unblocks everything and ends the hold. When it returns, the released requests have been
+// handled, or wait for something else.
 func (h *Hold) Release() {
 	h.released.Store(true)
 	concurrent.Remove(&h.k.holds, h)
@@ -85,6 +86,7 @@ func (h *Hold) open() {
 			h.k.embedded().Faults.RemoveRule(h.rule)
 		}
 		h.gate.Open()
+		h.k.settle()
 		return
 	}
 	err := h.k.embedded().Controls.Release(h.group.id, groups.Step(h.step))

@@ -52,12 +52,18 @@ func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
 
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.
-func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.scopedNames(groups)) }
+func (p *Process) Evict(groups ...string) int {
+	defer p.app.k.settle()
+	return p.link.Evict(p.app.k.scopedNames(groups))
+}
 
 // Expire evicts the incarnation's members, aborts its open transactions and releases the records
 // that it has acquired, as their timeouts would. The clock does not move, so other clients keep
 // theirs.
-func (p *Process) Expire() { p.link.Expire() }
+func (p *Process) Expire() {
+	p.link.Expire()
+	p.app.k.settle()
+}
 
 // InMemory reports whether the cluster was started with [InMemoryNetwork].
 func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }

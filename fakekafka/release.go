@@ -27,6 +27,7 @@ func (k *Cluster) ReleaseAll() {
 	}
 	k.endPauses()
 	k.endLockstep()
+	k.settle()
 }
 
 // notePause records how to end a pause or isolation that began, and passes err through.

@@ -6,11 +6,13 @@ import (
 	"strings"
 )
 
-// reportError finishes a control call. It waits until scripted members have reacted to the call, and
-// returns err prefixed with the call's name. Under Start an error also fails the test, so that the
-// test need not check it.
+// settle ends every control call, so that later calls see its effect on the brokers.
+func (k *Cluster) settle() { k.core.Backend.Rest() }
+
+// reportError finishes a control call that can fail. It calls settle, and returns err prefixed with
+// the call's name. Under Start an error also fails the test, so that the test need not check it.
 func (k *Cluster) reportError(call string, err error) error {
-	k.core.Backend.Rest()
+	k.settle()
 	k.releaseBeforeCleanups()
 	if err == nil {
 		return nil

@@ -190,11 +190,12 @@ func (q *RequestQuery) List() []RequestEntry {
 	return list
 }
 
-// DropConnections closes all connections with this client ID and returns their number. It logs a
+// DropConnections closes all connections with this client ID and returns how many were open. It logs a
 // warning if no such client has ever sent a request. In a scope, it closes only the connections
 // that have used the scope's names or belong to its processes.
 func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client, k.core.Prefix)
+	k.settle()
 	if n == 0 {
 		k.embedded().Journal.WarnIfUnknownClient(fmt.Sprintf("DropConnections(%q)", client), client)
 	}

@@ -83,6 +83,7 @@ func (g *Group) Hold(step Step) *Hold {
 	}
 	g.k.embedded().Faults.AddRule(h.rule)
 	g.k.addHold(h)
+	g.k.settle()
 	return h
 }
 

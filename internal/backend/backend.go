@@ -33,8 +33,8 @@ type Backend interface {
 	Look(fn func())
 	Await(ctx context.Context, check func() bool) error
 	AwaitDrain(ctx context.Context) error
-	// Rest waits until the scripted members are idle: each has finished its requests or is blocked
-	// in one. A real cluster has no such members.
+	// Rest waits until the scripted members are idle, and until the requests that a control has freed
+	// are handled or wait again. A real cluster has neither.
 	Rest()
 
 	CreateTopicNow(TopicSpec) error

@@ -22,7 +22,7 @@ func (e Embedded) Await(ctx context.Context, check func() bool) error {
 
 func (e Embedded) AwaitDrain(ctx context.Context) error { return e.Servers.AwaitDrain(ctx) }
 
-func (e Embedded) Rest() { e.Scripts.AwaitIdle() }
+func (e Embedded) Rest() { e.Settle() }
 
 func (e Embedded) CreateTopicNow(spec TopicSpec) error { return e.Meta.CreateTopicNow(spec) }
 

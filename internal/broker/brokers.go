@@ -24,7 +24,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
 		var shutdown *transport.Shutdown
-		if !c.Loop.Do(func() { shutdown = n.BeginShutdown(c.Groups.WaitingAt(id)); handOver() }) {
+		if !c.Loop.Do(func() { shutdown = c.beginShutdown(n); handOver() }) {
 			return eventloop.ErrClosed
 		}
 		const why = "the broker was stopped by the test"
@@ -32,12 +32,19 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		n.Stop(why)
 		return nil
 	}
+	c.Loop.Do(func() { c.Groups.BrokerStops(id) })
 	n.Stop("the broker was killed by the test")
 	n.Killed.Store(true)
 	if !c.Loop.Do(handOver) {
 		return eventloop.ErrClosed
 	}
 	return nil
+}
+
+// beginShutdown notes a broker's live members and waiting requests. It runs on the loop.
+func (c *Cluster) beginShutdown(n *transport.Server) *transport.Shutdown {
+	c.Groups.BrokerStops(n.ID)
+	return n.BeginShutdown(c.Groups.WaitingAt(n.ID))
 }
 
 // StartBroker starts a stopped broker on its previous port. It returns as a follower: leaders that

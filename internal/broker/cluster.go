@@ -132,9 +132,11 @@ func build(o Options) (_ *Cluster, err error) {
 	if o.FastRestart {
 		c.restarts = coordinator.NewFastRestart(c.Groups)
 	}
+	var start int64
 	if o.StableIDs {
 		// Producers outlive a restart. If two shared an ID, a batch could be dropped as a duplicate.
-		c.Txns.StartProducerIDsAt(time.Now().UnixMicro())
+		start = time.Now().UnixMicro()
+		c.Txns.StartProducerIDsAt(start)
 	}
 	fetchCap := fetchcap.Limits{Max: o.MaxFetchWait, Idle: o.IdleFetchWait}
 	c.Data = dataplane.New(dataplane.Deps{
@@ -153,7 +155,7 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Release: o.Release, Served: Served})
 	c.Faults = fault.New(fault.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
-		Data: c.Data, Shares: c.Shares, Scripts: c.Scripts,
+		Data: c.Data, Shares: c.Shares, Scripts: c.Scripts, Groups: c.Groups,
 	})
 	c.Processes = process.NewRegistry(process.Deps{
 		Env: e, Servers: c.Servers, Groups: c.Groups, Controls: c.Controls, Txns: c.Txns, Shares: c.Shares,
@@ -221,6 +223,16 @@ func (c *Cluster) tick(now time.Time) {
 	c.Scripts.Tick(now)
 	c.Groups.Tick(now)
 	c.Shares.Tick(now)
+}
+
+// Settle ends every control call. It waits until the scripted members have reacted, and until each
+// request that the call has freed or ended is handled or waits for something else.
+func (c *Cluster) Settle() {
+	c.Scripts.AwaitIdle()
+	if c.Servers.AwaitFreed() { // scripted members may react to those requests, and free others
+		c.Scripts.AwaitIdle()
+		c.Servers.AwaitFreed()
+	}
 }
 
 // Seed returns the seed of the cluster's random IDs and choices.

@@ -54,7 +54,7 @@ func (c *Cluster) RemoveBroker(id int32) error {
 	}
 	var shutdown *transport.Shutdown
 	if !c.Loop.Do(func() {
-		shutdown = n.BeginShutdown(c.Groups.WaitingAt(id))
+		shutdown = c.beginShutdown(n)
 		if err = c.Meta.RemoveBroker(id); err == nil {
 			n.Unlist()
 		}

@@ -111,7 +111,10 @@ func (c *Cluster) GroupIDs() []string {
 }
 
 // EndDelays lets the requests that fault rules are delaying continue.
-func (c *Cluster) EndDelays() { c.Embedded().Faults.EndDelays() }
+func (c *Cluster) EndDelays() {
+	c.Embedded().Faults.EndDelays()
+	c.Backend.Rest()
+}
 
 // EndLockstep ends lockstep for one group.
 func (c *Cluster) EndLockstep(id string) {

@@ -61,6 +61,7 @@ func (c *connClient) Link() members.Link {
 		Crashed:       conn.Owner != nil && conn.Owner.CutOff.Load(),
 		Held:          conn.Blocked.Load() != 0,
 		HeartbeatHeld: conn.Blocked.Heartbeat(),
+		BrokerKilled:  conn.BrokerKilled(),
 		DroppedAt:     conn.DroppedAt(),
 		ReleasedAt:    conn.Blocked.Ended(),
 	}

@@ -116,7 +116,16 @@ func (c *Controls) Hold(group string, step groups.Step) error {
 	})
 }
 
-// Release undoes one call of Hold.
+// Release undoes one call of Hold. Unlike other controls, it needs no coordinator.
 func (c *Controls) Release(group string, step groups.Step) error {
-	return c.Run(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { return s.Release(now, group, step), nil })
+	defer c.co.observer.AwaitIdle()
+	return c.onPartition(group, func(now time.Time, p *metadata.Partition) error {
+		if sh := c.co.shards[p.Index]; sh != nil {
+			c.co.dirty[p.Index] = struct{}{}
+			c.co.apply(now, sh, sh.Release(now, group, step))
+		} else if groupcontrol.Release(&c.co.controls, group, string(step)) {
+			c.co.Journal.Add(groups.Event{At: now, Group: group, Kind: groups.EventReleased, Cause: fmt.Sprintf("step %s was released", step)})
+		}
+		return nil
+	})
 }

@@ -144,7 +144,7 @@ func (f *FastRestart) delayJoin(r *transport.Request, joiner wire.Member, wait t
 
 // makeWay removes the members that are gone, and returns how long the join should wait for others.
 func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait time.Duration) {
-	group, isClassic := wire.GroupOf(r.Body), r.Key == wire.JoinGroup
+	group, isJoinGroup := wire.GroupOf(r.Body), r.Key == wire.JoinGroup
 	s, _ := f.co.State(group)
 	// The broker may read a close at any moment. If this check came second, both could miss it.
 	hasUnreadClose := slices.ContainsFunc(s.Members, func(m groups.MemberState) bool {
@@ -154,7 +154,7 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 		return d.Why != ClosedAll || d.ID == joiner.ID
 	})
 	for _, d := range candidates {
-		if takesOver := isClassic && joiner.Instance != nil && *joiner.Instance == d.InstanceID; takesOver {
+		if takesOver := isJoinGroup && joiner.Instance != nil && *joiner.Instance == d.InstanceID; takesOver {
 			f.abortTransactions(group, d) // Kafka itself replaces the member, without a rebalance
 			return 0
 		}
@@ -165,7 +165,7 @@ func (f *FastRestart) makeWay(r *transport.Request, joiner wire.Member) (wait ti
 	switch {
 	case hasUnreadClose: // that member still counts as heartbeating
 		return reconnectGrace + restartCheckInterval
-	case isClassic && f.co.anyHeartbeats(s):
+	case isJoinGroup && f.co.anyHeartbeats(s):
 		return 0 // the others need a heartbeat interval to rejoin, and Run acts meanwhile
 	}
 	return wait

@@ -96,6 +96,10 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 		w.likelyWaits = true // so that dispatch sends no second update
 		w.updates <- requestUpdate{keptOut: true}
 	}
+	isWaiting := sh.waiting[w.Ticket] == w || co.keptOut[w.Ticket] == w
+	if conn, ok := w.peer.(*transport.Conn); ok && isWaiting {
+		conn.Waits()
+	}
 }
 
 // dispatch lets a shard handle a request. It runs on the loop.

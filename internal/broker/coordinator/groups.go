@@ -48,6 +48,7 @@ type Groups struct {
 	controls groupcontrol.Store
 	clients  *members.Table
 	numbers  memberNumbers
+	replaced map[string][]replacedMember       // by group
 	absences []Absence                         // those that have ended, oldest first
 	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
@@ -78,7 +79,7 @@ func (sh *shard) Writable() bool { return !sh.log.UnderMinISR() }
 func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{Deps: d, options: o, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, rebalancing: map[string]bool{}}
 	co.clients, co.keptOut = members.NewTable(&co.controls, testEnv{co}), map[groups.Ticket]*waitingRequest{}
-	co.stopping = map[*transport.Owner]time.Time{}
+	co.stopping, co.replaced = map[*transport.Owner]time.Time{}, map[string][]replacedMember{}
 	co.ledger = ledger.New(ledgerEnv{co})
 	co.ledger.Audience, co.clients.Audience, co.lockstep = co.Audience, co.Audience, map[string]*lockstep{}
 	co.config = co.readConfig()
@@ -195,9 +196,13 @@ func (co *Groups) follow(now time.Time, p *metadata.Partition) {
 
 // unload discards a shard. moved means that its members must find another broker.
 func (co *Groups) unload(now time.Time, sh *shard, moved bool) {
+	rejected := sh.inRebalance()
 	co.apply(now, sh, sh.Unload(now))
 	for _, w := range inOrder(sh.waiting) {
 		w.reject(wire.NotCoordinator)
+	}
+	for _, m := range rejected { // they join again, even if the coordinator stays where it is
+		co.clients.Group(m.group).DisplaceMember(time.Now(), m.member)
 	}
 	for _, id := range co.clients.Occupied() {
 		if at := co.shardNow(id); at == sh || at == nil { // nil if __consumer_offsets was deleted
@@ -237,6 +242,7 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 			co.clients.Group(id).Loaded(time.Now(), sh)
 		}
 	}
+	co.evictReplaced(now, sh)
 }
 
 // replay feeds a partition's log to a shard.
@@ -301,8 +307,11 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		switch ev.Kind {
 		case groups.EventRebalance:
 			co.rebalancing[ev.Group] = true
-		case groups.EventStable, groups.EventEmpty, groups.EventUnloaded, groups.EventGroupDeleted:
+		case groups.EventUnloaded:
 			delete(co.rebalancing, ev.Group)
+		case groups.EventStable, groups.EventEmpty, groups.EventGroupDeleted:
+			delete(co.rebalancing, ev.Group)
+			delete(co.replaced, ev.Group) // the log no longer has them
 		}
 		if ev.Kind == groups.EventGroupDeleted && co.onDeleted != nil {
 			co.onDeleted(ev.Group)

@@ -194,13 +194,20 @@ func (s *Skipper) awaited(sh *shard, t groups.Timer) (ids []string) {
 // not reconnected within limit expires.
 func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) error {
 	co := s.co
-	defer time.AfterFunc(members.ReconnectLimit, co.Loop.Notify).Stop() // no event ends the time to reconnect
+	// No event ends the time to reconnect.
+	defer time.AfterFunc(members.ReconnectLimit, co.Loop.Notify).Stop()
+	defer time.AfterFunc(members.SlowReconnectLimit, co.Loop.Notify).Stop()
 	stillAwaited := func() []string {
 		sh, _, running := s.nextTimer(func(_ *shard, other groups.Timer) bool { return other == t })
 		if !running {
 			return nil
 		}
 		return s.awaited(sh, t)
+	}
+	var isReconnecting bool
+	co.Loop.Inspect(func() { isReconnecting = s.sessionStatus(t) == members.Reconnecting })
+	if final && isReconnecting && limit >= members.ReconnectLimit { // the default limit is too short for some clients
+		limit = max(limit, members.SlowReconnectLimit)
 	}
 	err := s.awaitUntil(time.Now().Add(limit), func() bool { return len(stillAwaited()) == 0 })
 	if !errors.Is(err, context.DeadlineExceeded) {

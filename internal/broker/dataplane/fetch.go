@@ -62,7 +62,7 @@ type fetchOp struct {
 	positioned bool // the request may have changed the result of a wait for fetching members
 
 	// The state of a wait.
-	wake      chan struct{}
+	wake      *transport.Waker
 	timer     *time.Timer
 	sum       int64
 	waitID    uint32

@@ -3,14 +3,14 @@ package dataplane
 import (
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // inbox collects the changed targets of one fetch session or one waiting fetch.
 type inbox struct {
 	mu      sync.Mutex
 	changed []*target
-	wake    chan struct{} // wakes the waiting fetch; nil if there is none
+	wake    *transport.Waker // wakes the waiting fetch; nil if there is none
 }
 
 func (b *inbox) put(t *target) {
@@ -19,7 +19,7 @@ func (b *inbox) put(t *target) {
 	wake := b.wake
 	b.mu.Unlock()
 	if wake != nil {
-		eventloop.Signal(wake)
+		wake.Wake()
 	}
 }
 
@@ -33,9 +33,9 @@ func (b *inbox) take(spare []*target) []*target {
 	return taken
 }
 
-// setWake sets the channel that a change signals.
-func (b *inbox) setWake(ch chan struct{}) {
+// setWake sets the Waker that a change signals.
+func (b *inbox) setWake(w *transport.Waker) {
 	b.mu.Lock()
-	b.wake = ch
+	b.wake = w
 	b.mu.Unlock()
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // recordRead reports to the ledger that the response holds the target's records up to offset next.
@@ -43,6 +44,13 @@ func (f *fetchOp) recordRead(l metadata.Locked, t *target, next int64) (again bo
 		f.h.Loop.Notify()
 	}
 	return out.Again
+}
+
+// recordFailure reports to the ledger that the client must fetch the target from its current leader.
+func (f *fetchOp) recordFailure(t *target, code wire.Code) {
+	if code == wire.NotLeaderOrFollower || code == wire.FencedLeaderEpoch {
+		t.p.Deliveries.Reject(ledgerConn(f.r), ledgerClient(f.r))
+	}
 }
 
 // recordWithheld records the reads that were below the request's minimum size when they were made.

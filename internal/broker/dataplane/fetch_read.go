@@ -152,7 +152,10 @@ func (f *fetchOp) read(t *target, out *wire.FetchPartition, res *result, limit i
 func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartition, res *result, limit int, first bool) {
 	part, p, log := t.part, t.p, l.Log()
 	s := p.State.Load()
-	fail := func(c wire.Code) { f.fail(out, part.Partition, s, c) }
+	fail := func(c wire.Code) {
+		f.fail(out, part.Partition, s, c)
+		f.recordFailure(t, c)
+	}
 	if !s.Hosted(f.r.NodeID) {
 		fail(wire.NotLeaderOrFollower)
 		return
@@ -162,7 +165,7 @@ func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartit
 		return
 	}
 	if part.CurrentLeaderEpoch >= 0 {
-		if c := s.CheckLeaderEpoch(part.CurrentLeaderEpoch); c != wire.None {
+		if c := checkLeaderEpoch(f.r, s, part.CurrentLeaderEpoch); c != wire.None {
 			fail(c)
 			return
 		}

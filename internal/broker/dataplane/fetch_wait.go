@@ -41,16 +41,22 @@ func (f *fetchOp) wait() error {
 		f.session.waiter = f
 	}
 	if f.wake == nil {
-		f.wake = make(chan struct{}, 1)
+		f.wake = transport.NewWaker()
 	}
 	select {
-	case <-f.wake: // discard a stale signal
+	case <-f.wake.C: // discard a stale signal
 	default:
 	}
 	f.box.setWake(f.wake)
 	over := f.r.Peer.LongPoll()
 	err := f.waitIn(f.box)
+	f.wake.End(f.r)
 	over()
+	if err == nil && !f.overtaken {
+		f.unlock()
+		f.r.EndWait()
+		f.lock()
+	}
 	if f.overtaken {
 		f.unwatch()
 		return err
@@ -93,8 +99,9 @@ func (f *fetchOp) waitIn(box *inbox) error {
 			f.r.NoteDelay(transport.Delay{Kind: transport.ByMinBytes, Bytes: f.sum, MinBytes: f.minBytes, Limit: wait})
 		}
 		f.unlock()
+		f.wake.Sleep(f.r)
 		select {
-		case <-f.wake:
+		case <-f.wake.C:
 		case <-capRestored:
 			f.lock()
 			return nil
@@ -212,7 +219,7 @@ func (f *fetchOp) overtake() {
 	f.overtaken = true
 	f.session.inbox.setWake(nil)
 	f.session.waiter = nil
-	eventloop.Signal(f.wake)
+	f.wake.Wake()
 }
 
 func (f *fetchOp) lock() {

@@ -1,6 +1,8 @@
 package dataplane
 
 import (
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -105,7 +107,7 @@ func (h *Handler) replica(r *transport.Request, topic string, index, currentLead
 		return nil, wire.NotLeaderOrFollower
 	}
 	if currentLeaderEpoch != -1 { // unlike Fetch, this also checks other negative epochs
-		if code := s.CheckLeaderEpoch(currentLeaderEpoch); code != wire.None {
+		if code := checkLeaderEpoch(r, s, currentLeaderEpoch); code != wire.None {
 			return nil, code
 		}
 	}
@@ -113,4 +115,14 @@ func (h *Handler) replica(r *transport.Request, topic string, index, currentLead
 		return nil, wire.NotLeaderOrFollower
 	}
 	return p, wire.None
+}
+
+// checkLeaderEpoch is PartitionState.CheckLeaderEpoch, and explains an epoch that is too high. All
+// brokers share their metadata, so the client has got it from another cluster.
+func checkLeaderEpoch(r *transport.Request, s *metadata.PartitionState, current int32) wire.Code {
+	code := s.CheckLeaderEpoch(current)
+	if code == wire.UnknownLeaderEpoch {
+		r.Explain(code, fmt.Sprintf("it sends leader epoch %d, but the partition is at epoch %d", current, s.Epoch))
+	}
+	return code
 }

@@ -29,15 +29,14 @@ func (in *Injector) ErrorResponse(r *transport.Request, code wire.Code) protocol
 func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (protocol.Response, error) {
 	list := concurrent.Load(&in.rules.list)
 	if list == nil {
-		return fn(r)
+		return in.serve(r, fn)
 	}
 	w := &ruleRun{
-		in: in, r: r, call: newCall(r),
-		fn: fn, serving: true, left: r.Body,
+		in: in, r: r, call: in.callOf(r),
+		fn: func(r *transport.Request) (protocol.Response, error) { return in.serve(r, fn) }, serving: true, left: r.Body,
 		// A test may end the delays as soon as a rule has counted this request.
 		delays: concurrent.Load(&in.delays.current).ctx,
 	}
-	w.call.Context, w.call.names = in.Runner.Context(), topicNames{in.Meta, in.Meta.Load()}
 	for _, rule := range *list {
 		if w.left == nil {
 			break
@@ -83,7 +82,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.after = append(w.after, rule)
 	case a.Fail != nil:
 		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
-		r.Explain(*a.Fail, "caused by "+rule.Name)
+		r.ExplainFault(*a.Fail, rule.Name)
 		if failsPart(rule, r) {
 			w.partial = append(w.partial, w.in.narrow(rule, r.Body))
 			w.left = w.in.remainder(r, w.partial)
@@ -103,7 +102,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.edit(rule)
 	case a.Before != nil:
 		call := w.call.snapshot(nil)
-		w.in.runHook(rule, "Before", func() { a.Before(call) })
+		w.in.runHook(rule, call, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
 		return w.delay(rule)
 	case a.Hold != nil:
@@ -143,7 +142,7 @@ func (w *ruleRun) applyAfter(result protocol.Response) (protocol.Response, error
 		a := &rule.Action
 		switch {
 		case a.Fail != nil:
-			w.r.Explain(*a.Fail, "caused by "+rule.Name)
+			w.r.ExplainFault(*a.Fail, rule.Name)
 			var err error
 			if result, err = w.failReply(rule, result); err != nil {
 				return nil, err
@@ -166,7 +165,7 @@ func (w *ruleRun) applyAfter(result protocol.Response) (protocol.Response, error
 }
 
 func (in *Injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
-	in.Runner.RunCallbackFor(in.reporter(rule), "Reply of "+rule.Name, func() func() {
+	in.runCallback(rule, call, "Reply", func() func() {
 		result := rule.Action.Reply(call)
 		return func() { resp = result }
 	})
@@ -178,7 +177,7 @@ func (in *Injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
 }
 
 func (in *Injector) userObserve(rule *Rule, call *Call) {
-	in.runHook(rule, "Observe", func() { rule.Action.Observe(call) })
+	in.runHook(rule, call, "Observe", func() { rule.Action.Observe(call) })
 }
 
 // noteRule records in the history what a rule did to a request.

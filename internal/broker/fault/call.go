@@ -92,3 +92,10 @@ func newCall(r *transport.Request) *Call {
 		ID: callIDs.Add(1), Session: r.Session, Peer: r.Peer,
 	}
 }
+
+// callOf is newCall for a request that a user's code may see.
+func (in *Injector) callOf(r *transport.Request) *Call {
+	call := newCall(r)
+	call.Context, call.names = in.Runner.Context(), topicNames{in.Meta, in.Meta.Load()}
+	return call
+}

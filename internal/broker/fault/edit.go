@@ -15,7 +15,7 @@ import (
 func (w *ruleRun) edit(rule *Rule) {
 	var edited kmsg.Request
 	call := w.call.snapshot(nil)
-	if !w.in.runHook(rule, "Edit", func() { edited = rule.Action.Edit(call) }) {
+	if !w.in.runHook(rule, call, "Edit", func() { edited = rule.Action.Edit(call) }) {
 		return
 	}
 	req, frame, err := w.asReceived(edited)

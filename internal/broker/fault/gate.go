@@ -10,13 +10,14 @@ import (
 
 // Gate blocks requests until the test opens it. Create one with NewGate.
 type Gate struct {
-	Name    string
-	in      *Injector
-	mu      sync.Mutex
-	open    chan struct{} // closed by Open
-	done    bool
-	total   int
-	blocked []*Call // the requests that are waiting now
+	Name       string
+	in         *Injector
+	mu         sync.Mutex
+	open       chan struct{} // closed by Open
+	done       bool
+	total      int
+	newestConn uint64  // the highest ID of a connection that has reached it
+	blocked    []*Call // the requests that are waiting now
 	// ordered holds the peers of the waiting requests of scripted members.
 	ordered []transport.Peer
 }
@@ -40,11 +41,11 @@ func (g *Gate) Open() {
 	g.in.Scripts.AwaitIdle()
 }
 
-// Waiting returns the requests that are blocked at the gate.
+// Waiting returns the requests that are blocked at the gate, except those that were discarded.
 func (g *Gate) Waiting() []*Call {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.Clone(g.blocked)
+	return slices.DeleteFunc(slices.Clone(g.blocked), func(c *Call) bool { return concurrent.Closed(c.Peer.Done()) })
 }
 
 // Total returns the number of requests that have ever reached the gate.
@@ -54,6 +55,13 @@ func (g *Gate) Total() int {
 	return g.total
 }
 
+// wasReachedAfter reports whether a connection with a higher ID than conn has reached the gate.
+func (g *Gate) wasReachedAfter(conn uint64) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.newestConn > conn
+}
+
 func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave func()) {
 	g.mu.Lock()
 	if f.Ordered() {
@@ -61,6 +69,7 @@ func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave 
 	}
 	g.blocked = append(g.blocked, call)
 	g.total++
+	g.newestConn = max(g.newestConn, call.Session.ID)
 	g.mu.Unlock()
 	g.in.Loop.Notify()
 	return g.open, func() {
@@ -78,6 +87,8 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	g.in.affected.note(r)
 	// Set this before enter notifies the waits, or they would see the client as still busy.
 	r.Session.Blocked.Begin(r.Key, transactionalIDs(r.Body))
+	r.Peer.HoldUntil(g.open)
+	g.in.Groups.Blocked(r)
 	r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: g.Name})
 	defer r.EndDelay()
 	open, leave := g.enter(newCall(r), r.Peer)

@@ -20,8 +20,16 @@ func (in *Injector) reporter(rule *Rule) func(text string, stack []byte) {
 
 // runHook runs a user's function and reports whether it returned. Only then may the caller read
 // what the function wrote.
-func (in *Injector) runHook(rule *Rule, kind string, fn func()) bool {
-	return in.Runner.RunCallbackFor(in.reporter(rule), kind+" of "+rule.Name, func() func() { fn(); return nil })
+func (in *Injector) runHook(rule *Rule, call *Call, kind string, fn func()) bool {
+	return in.runCallback(rule, call, kind, func() func() { fn(); return nil })
+}
+
+// runCallback is eventloop.Runner.RunCallback for a rule's function. No control waits for the request
+// meanwhile, because the function may block, or be the caller of that control.
+func (in *Injector) runCallback(rule *Rule, call *Call, kind string, fn func() (take func())) bool {
+	conn, _ := call.Peer.(*transport.Conn)
+	defer conn.SetAside()()
+	return in.Runner.RunCallbackFor(in.reporter(rule), kind+" of "+rule.Name, fn)
 }
 
 // usable reports whether a hook's response fits the request, and gives it the request's version.
@@ -47,7 +55,7 @@ func (w *ruleRun) offer(rule *Rule) {
 	var resp kmsg.Response
 	var handled bool
 	call := w.call.snapshot(nil)
-	if !w.in.runHook(rule, "Handle", func() { resp, handled = rule.Action.Handle(call) }) || !handled {
+	if !w.in.runHook(rule, call, "Handle", func() { resp, handled = rule.Action.Handle(call) }) || !handled {
 		return
 	}
 	if resp != nil && !w.usable(rule, resp) || !rule.countHandled() {
@@ -78,7 +86,7 @@ func (r *Rule) countHandled() bool {
 func (w *ruleRun) rewrite(rule *Rule, original protocol.Response) protocol.Response {
 	var resp kmsg.Response
 	call := w.call.snapshot(original)
-	if call.Response == nil || !w.in.runHook(rule, "Rewrite", func() { resp = rule.Action.Rewrite(call) }) || !w.usable(rule, resp) {
+	if call.Response == nil || !w.in.runHook(rule, call, "Rewrite", func() { resp = rule.Action.Rewrite(call) }) || !w.usable(rule, resp) {
 		return original
 	}
 	w.in.noteRule(rule, w.r, "response rewritten by the test")

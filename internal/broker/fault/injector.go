@@ -22,6 +22,13 @@ type Deps struct {
 	Data    SessionIndex
 	Shares  ShareSessionIndex
 	Scripts MemberDriver
+	Groups  MemberTracker
+}
+
+// MemberTracker follows the clients of groups. coordinator.Groups documents its methods.
+type MemberTracker interface {
+	Blocked(*transport.Request)
+	Resumed(triedToReconnect func(client string, broker int32) bool)
 }
 
 // SessionIndex finds the partitions of a fetch session, which an incremental Fetch does not list.

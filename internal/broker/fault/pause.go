@@ -29,6 +29,7 @@ type pause struct {
 	broker    int32      // for an isolation
 	groupOnly bool
 	gate      *Gate
+	lastConn  uint64 // the highest ID of a connection when it began
 }
 
 func (p *pause) stops(client string, broker int32, key wire.Key) bool {
@@ -121,6 +122,7 @@ func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) e
 }
 
 func (in *Injector) stopClient(p *pause, duplicateText string) error {
+	p.lastConn = in.Servers.LastConnID()
 	if already := in.pauses.add(p); already != nil {
 		if already.asked.group != p.asked.group {
 			duplicateText += fmt.Sprintf(", as a member of group %q: a pause stops all clients of a client.id, whatever their group", display.Bounded(already.asked.group))
@@ -176,6 +178,7 @@ func (in *Injector) endPauses(match func(*pause) bool) bool {
 		for _, p := range removed {
 			in.Journal.Record(journal.EventResumed, p.client, "end of the "+p.gate.Name)
 		}
+		in.noteReconnects(removed)
 		in.Scripts.Resumed()
 	})
 	in.Scripts.AwaitIdle() // their new requests must not race with those that the gates release
@@ -184,6 +187,17 @@ func (in *Injector) endPauses(match func(*pause) bool) bool {
 		p.gate.Open()
 	}
 	return len(removed) > 0
+}
+
+// noteReconnects reports the clients that have opened a connection during their pauses. They have given
+// up the old one, and will continue on another. It runs on the loop.
+func (in *Injector) noteReconnects(ended []*pause) {
+	redialed := slices.DeleteFunc(slices.Clone(ended), func(p *pause) bool { return !p.gate.wasReachedAfter(p.lastConn) })
+	if len(redialed) > 0 {
+		in.Groups.Resumed(func(client string, broker int32) bool {
+			return slices.ContainsFunc(redialed, func(p *pause) bool { return p.stops(client, broker, wire.Heartbeat) })
+		})
+	}
 }
 
 // warnIfUnused warns about the isolation of a client that never sent a request. Its name may be

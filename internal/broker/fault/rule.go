@@ -47,6 +47,7 @@ type Rule struct {
 
 	Action Action
 
+	number  uint64 // in order of AddRule, from 1
 	mu      sync.Mutex
 	matched int // matching requests, including those that After skipped
 	acted   int
@@ -81,9 +82,10 @@ func (a *Action) ends() bool {
 // rules is a copy-on-write list, so that a request costs only one atomic read if there are no
 // rules.
 type rules struct {
-	mu   sync.Mutex
-	list concurrent.Pointer[[]*Rule] // up to half of these have been removed and no longer act
-	live int                         // the number of rules that have not been removed
+	mu     sync.Mutex
+	list   concurrent.Pointer[[]*Rule] // up to half of these have been removed and no longer act
+	live   int                         // the number of rules that have not been removed
+	latest atomic.Uint64               // the number of the latest rule
 	// idle describes the removed rules that never acted. Their tests assume a fault that never
 	// happened.
 	idle []string
@@ -101,12 +103,13 @@ func (rs *rules) mayApply(r *transport.Request) bool {
 	return false
 }
 
-// AddRule activates a rule, starting with the next request.
+// AddRule activates a rule, starting with the next request. See also waitingFetch.
 func (in *Injector) AddRule(r *Rule) {
 	in.rules.mu.Lock()
 	defer in.rules.mu.Unlock()
 	r.live.Store(true)
 	in.rules.live++
+	r.number = in.rules.latest.Add(1) // first, so that no fetch meets the rule both at its arrival and later
 	next := append(in.rules.all(), r) // readers of the old list do not look beyond its length
 	concurrent.Store(&in.rules.list, &next)
 }
@@ -245,7 +248,7 @@ func (in *Injector) callWhen(r *Rule, call *Call) (yes bool) {
 		return r.When(call)
 	}
 	call = call.named()
-	in.Runner.RunCallbackFor(in.reporter(r), "When of "+r.Name, func() func() {
+	in.runCallback(r, call, "When", func() func() {
 		result := r.When(call)
 		return func() { yes = result }
 	})

@@ -40,7 +40,9 @@ type ClientError struct {
 	Resource  string // such as a topic or a group, or ""
 	Partition int32  // -1 for none
 	Detail    string
+	ByBroker  bool // the broker has found the error and explained it; no rule or hook has caused it
 	At        time.Time
+	First     time.Time // the At of the first
 	Count     int
 	Passed    bool // a later response of the API, for the same group, had no error
 	Recurred  bool // it has returned after it had passed, as if only one broker or topic is affected
@@ -117,12 +119,13 @@ func (cs *Clients) IsConnected(key ClientKey) bool {
 // NoteError records a response with an error.
 func (c *Client) NoteError(e ClientError) {
 	e.Resource, e.Detail, e.Count = display.Bounded(e.Resource), textfmt.Truncate(e.Detail, maxMessageBytes), 1
+	e.First = e.At
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isOfAPI := func(old ClientError) bool { return old.Key == e.Key }
 	isSame := func(old ClientError) bool { return isOfAPI(old) && old.Code == e.Code && old.Resource == e.Resource }
 	if i := slices.IndexFunc(c.errors, isSame); i >= 0 {
-		e.Count += c.errors[i].Count
+		e.Count, e.First = e.Count+c.errors[i].Count, c.errors[i].First
 		e.Recurred = c.errors[i].Recurred || c.errors[i].Passed
 		c.errors = slices.Delete(c.errors, i, i+1)
 	} else if len(c.errors) == maxClientErrors {

@@ -54,6 +54,7 @@ type Link struct {
 	Held          bool // a hold or pause blocks one of its requests, and so all later ones
 	HeartbeatHeld bool // that request is a heartbeat
 	Idle          bool // it is scripted and has no request in flight, so it has done all that it would
+	BrokerKilled  bool // the connection's broker was killed, and has not started since
 
 	DroppedAt  time.Time // when the broker closed the connection; zero if it has not
 	ReleasedAt time.Time // when Held last ended

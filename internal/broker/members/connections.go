@@ -28,3 +28,14 @@ func (r *record) addOther(c *Client) {
 		r.others = append(r.others, c)
 	}
 }
+
+// link returns the Link of the record's client. A heartbeat that is held on another connection counts.
+func (r *record) link() Link {
+	link := r.client.Link()
+	for _, c := range r.others {
+		if other := c.Link(); other.Open && other.HeartbeatHeld {
+			link.Held, link.HeartbeatHeld = true, true
+		}
+	}
+	return link
+}

@@ -19,6 +19,7 @@
 //	limits.go       how long a client may take for its next step
 //	group.go        the transitions that requests, responses and events cause
 //	connections.go  the other connections of a member
+//	reconnect.go    which members are expected on a new connection
 //	newcomer.go     the client that has asked to join last
 //	lockstep.go     the test's side of lockstep
 //	waiting.go      what a client sees while lockstep keeps it out

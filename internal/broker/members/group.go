@@ -332,10 +332,8 @@ func (g *Group) Unloaded(wall time.Time, sh Shard, moved bool) []Effect {
 		g.rejectJoin(r, wire.NotCoordinator)
 	}
 	g.waiting, g.entering, g.admission.due = nil, nil, false
-	for id, r := range g.joined {
-		if moved && sh.HasMember(g.id, id) && r.isPaced() && r.status(wall) != Silent {
-			r.pace.displaced = wall
-		}
+	if moved {
+		g.Displace(wall, sh)
 	}
 	return g.takeEffects()
 }

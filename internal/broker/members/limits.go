@@ -18,6 +18,10 @@ const (
 	backoffAllowance = slowestClientStep
 	// ReconnectLimit is how long a member that has lost its connection counts as Reconnecting.
 	ReconnectLimit = slowestClientStep
+	// SlowReconnectLimit replaces it for two clients, if the broker has closed the connection. kafka-go
+	// notices that within 3 s, and then lets its fetch of up to 10 s end. After a kill, franz-go under
+	// KIP-848 may wait 5 s for metadata, and back off for as long.
+	SlowReconnectLimit = 15 * time.Second
 	// returnLimit is how long a removed client may take to ask to join again.
 	returnLimit = slowestClientStep
 	// noticeLimit is how long a default wait continues for a client that has yet to notice a control.

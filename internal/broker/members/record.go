@@ -90,7 +90,7 @@ func (r *record) status(wall time.Time) Status {
 	if r == nil || r.pace.stopped {
 		return Silent
 	}
-	link := r.client.Link()
+	link := r.link()
 	switch {
 	case r.hasGivenUp(wall, link):
 		return Gone
@@ -128,11 +128,20 @@ func (r *record) expectsReconnect(wall time.Time, link Link) bool {
 	case removed:
 		return r.told && r.client.Traits.Has(clientprofile.DisconnectsToRejoin)
 	}
-	since := r.disconnectedAt(link)
-	if r.pace.rebalancing { // kafka-go uses a new connection for each generation
-		since = later(since, r.pace.responded)
+	// kafka-go uses a new connection for each generation.
+	rejoins := r.pace.rebalancing && wall.Sub(r.pace.responded) < ReconnectLimit
+	return !link.Open && (rejoins || wall.Sub(r.disconnectedAt(link)) < r.reconnectLimit(link))
+}
+
+// reconnectLimit returns how long a member may take to reconnect, from disconnectedAt.
+func (r *record) reconnectLimit(link Link) time.Duration {
+	isClassic := r.pace.dictated == 0
+	endsFetches := !link.DroppedAt.IsZero() && r.client.Traits.Has(clientprofile.EndsFetchesToRejoin)
+	redials := link.BrokerKilled && !isClassic && r.client.Traits.Has(clientprofile.RedialsKilledCoordinator)
+	if endsFetches || redials {
+		return SlowReconnectLimit
 	}
-	return !link.Open && wall.Sub(since) < ReconnectLimit
+	return ReconnectLimit
 }
 
 // disconnectedAt returns the time from which a member could have found its coordinator again, after

@@ -35,7 +35,8 @@ func (reg *Registry) abortTransactions(of func(origin) bool) {
 // returns how many it removed.
 func (l *Link) Evict(ids []string) int {
 	cause := func([]model.MemberState) string { return timeoutSkipped }
-	return l.reg.evict(l.owns, ids, cause, func(model.MemberState) bool { return false })
+	found := l.reg.membersOf(l.owns, ids, func(model.MemberState) bool { return false })
+	return evict(found, cause, l.reg.Controls.Evict)
 }
 
 const timeoutSkipped = "the test skipped its session timeout"
@@ -50,10 +51,10 @@ func restartCause(members []model.MemberState) string {
 	return timeoutSkipped + " with a restart; until that timeout, Kafka would reject a restarted static member with UNRELEASED_INSTANCE_ID"
 }
 
-// evict removes the members of each group in one step, so they share a cause.
-func (reg *Registry) evict(of func(origin) bool, ids []string, cause func([]model.MemberState) string, keep func(model.MemberState) bool) (evicted int) {
+// membersOf returns the members of some incarnations by group, except those to keep.
+func (reg *Registry) membersOf(of func(origin) bool, ids []string, keep func(model.MemberState) bool) map[string][]model.MemberState {
 	co := reg.Groups
-	found := map[string][]model.MemberState{} // by group
+	found := map[string][]model.MemberState{}
 	reg.Loop.Inspect(func() {
 		if len(ids) == 0 {
 			ids = co.IDs()
@@ -74,12 +75,19 @@ func (reg *Registry) evict(of func(origin) bool, ids []string, cause func([]mode
 			}
 		}
 	})
+	return found
+}
+
+type evictFunc = func(group, cause string, members ...string) (int, error)
+
+// evict removes the members of each group in one step, so they share a cause.
+func evict(found map[string][]model.MemberState, cause func([]model.MemberState) string, remove evictFunc) (evicted int) {
 	for _, group := range sorted.Keys(found) {
 		var members []string
 		for _, m := range found[group] {
 			members = append(members, m.ID)
 		}
-		n, _ := reg.Controls.Evict(group, cause(found[group]), members...) // some may have left meanwhile
+		n, _ := remove(group, cause(found[group]), members...) // some may have left meanwhile
 		evicted += n
 	}
 	return evicted

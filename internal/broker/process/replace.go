@@ -49,8 +49,9 @@ func (reg *Registry) skipTimeouts(of func(origin) bool) {
 		return
 	}
 	reg.abortTransactions(of)
-	reg.evict(of, nil, restartCause, func(m model.MemberState) bool {
+	found := reg.membersOf(of, nil, func(m model.MemberState) bool {
 		// Under KIP-848 a static member can be taken over only after it has left.
 		return m.InstanceID != "" && (m.Protocol == groupstate.Classic || m.Epoch < 0)
 	})
+	evict(found, restartCause, reg.Controls.EvictReplaced)
 }

@@ -32,6 +32,7 @@ func (sm *Manager) Authenticate(r *transport.Request, next transport.Handler) (p
 // AuthenticateRaw serves a frame that holds a bare SASL message, after SaslHandshake v0. That
 // format has no error code, so a failure only closes the connection.
 func (sm *Manager) AuthenticateRaw(cn *transport.Conn, frame []byte) error {
+	defer cn.SetAside()() // for the validator, and the delay of a failure
 	result := cn.SASL.Authenticate(frame, time.Now())
 	if _, err := conclude(cn, result, nil); err != nil || result.Close {
 		return errNoSession
@@ -93,6 +94,7 @@ func (sm *Manager) saslAuthenticate(r *transport.Request) (protocol.Response, er
 		resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")
 		return resp, nil
 	}
+	defer cn.SetAside()() // for the validator, and the delay of a failure
 	result := cn.SASL.Authenticate(req.SASLAuthBytes, time.Now())
 	resp.ErrorCode, resp.ErrorMessage = int16(result.Code), &result.Message
 	resp.SASLAuthBytes, resp.SessionLifetimeMillis = result.Reply, result.Lifetime.Milliseconds()

@@ -79,7 +79,7 @@ func (f *fetch) repeat(deadline time.Time, visit visitor, done func() bool) erro
 	s := f.s
 	for epoch := s.epoch; ; {
 		select {
-		case <-s.queue.wake: // the visit covers it
+		case <-s.queue.wake.C: // the visit covers it
 		default:
 		}
 		closing := concurrent.Closed(f.r.Peer.Closing())
@@ -110,6 +110,8 @@ func (f *fetch) wait(deadline time.Time) error {
 	defer peer.LongPoll()()
 	timer := time.NewTimer(time.Until(deadline))
 	defer timer.Stop()
+	f.s.queue.wake.Sleep(f.r)
+	defer f.s.queue.wake.End(f.r)
 	for ahead := peer.ReadAhead(); ; ahead = nil {
 		select {
 		case frame := <-ahead:
@@ -121,7 +123,7 @@ func (f *fetch) wait(deadline time.Time) error {
 			return eventloop.ErrClosed
 		case <-peer.Closing():
 		case <-timer.C:
-		case <-f.s.queue.wake:
+		case <-f.s.queue.wake.C:
 		}
 		// Records must not use up a delivery on a connection that has just ended.
 		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && isGone(conn) {

@@ -84,7 +84,7 @@ func (m *Manager) resume(key sessionKey, epoch int32) (*session, wire.Code) {
 // whose records stay acquired.
 func (m *Manager) openSession(r *transport.Request, key sessionKey) (*session, wire.Code) {
 	s := &session{sessionKey: key, m: m, client: r.ClientID, conn: r.Peer.(*transport.Conn), epoch: 1, targets: map[partitionKey]*target{}}
-	s.queue.wake = make(chan struct{}, 1)
+	s.queue.wake = transport.NewWaker()
 	var old *session
 	m.Loop.Do(func() {
 		if old = m.lookup(key); old == nil && m.perNode[key.node] >= m.Meta.Values(key.node).Int("group.share.max.share.sessions") {

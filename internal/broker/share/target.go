@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -30,10 +29,10 @@ type target struct {
 type queue struct {
 	mu      sync.Mutex
 	targets []*target
-	wake    chan struct{}
+	wake    *transport.Waker
 }
 
-func (q *queue) signal() { eventloop.Signal(q.wake) }
+func (q *queue) signal() { q.wake.Wake() }
 
 func (q *queue) len() int {
 	q.mu.Lock()

@@ -55,6 +55,7 @@ type Conn struct {
 	cost int // the part of the decoding budget that the current request holds
 
 	state   connState
+	freed   freedState
 	delay   currentDelay
 	outcome outcome
 
@@ -90,7 +91,7 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 		n.set.usesTCP.Store(true)
 		faketime.NoteConnection()
 	}
-	c.input.init(nc, n.set.Loop.Notify)
+	c.input.init(nc, n.set.Loop.Notify, &c.freed.isWatched)
 	c.exposeInput()
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
 	if guard := n.set.Meta.Guard; guard != nil {
@@ -103,6 +104,9 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 
 // NodeID returns the ID of the broker that accepted the connection.
 func (c *Conn) NodeID() int32 { return c.server.ID }
+
+// BrokerKilled reports whether the broker that accepted the connection is down after a kill.
+func (c *Conn) BrokerKilled() bool { return c.server.Killed.Load() }
 
 // BrokerRunning reports whether the broker that accepted the connection is running.
 func (c *Conn) BrokerRunning() bool { return c.server.Running() }
@@ -201,6 +205,7 @@ func (c *Conn) loop(frame []byte, err error) error {
 			return err
 		}
 		if c.rejected != nil {
+			c.Waits()
 			c.awaitSent()
 			return c.rejected
 		}
@@ -209,9 +214,11 @@ func (c *Conn) loop(frame []byte, err error) error {
 			c.Close(*why)
 			return eventloop.ErrClosed
 		}
+		c.noteResponded()
 		c.server.set.Loop.Notify()
 		c.touch()
 		if c.mute > 0 {
+			c.Waits()
 			wait := c.mute
 			c.mute = 0
 			c.delay.set(Delay{Kind: ByQuota, Key: c.header.Key, Limit: wait})

@@ -39,6 +39,7 @@ func (c *Conn) close(why string, byClient bool) {
 			c.cutOff.Store(true)
 		}
 		concurrent.Store(&c.reason, &why)
+		c.changeFreed(func(s *freedState) { s.isClosed = true })
 		c.cancel()
 		c.nc.Close()
 		if c.server.set.Log.Enabled(context.Background(), slog.LevelDebug) {

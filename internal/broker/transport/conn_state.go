@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
@@ -30,6 +31,12 @@ func (c *Conn) Done() <-chan struct{} { return c.done }
 // HoldUntil implements Peer.
 func (c *Conn) HoldUntil(released <-chan struct{}) {
 	c.input.holdUntil(released)
+	c.changeFreed(func(s *freedState) {
+		if !concurrent.Closed(released) {
+			s.rest()
+		}
+		s.heldBy = released
+	})
 	c.server.set.Loop.Notify()
 }
 
@@ -38,9 +45,6 @@ func (*Conn) Ordered() bool { return false }
 
 // Park implements Peer.
 func (*Conn) Park() func() { return func() {} }
-
-// Wake implements Peer.
-func (*Conn) Wake() {}
 
 // InFlight describes the requests that are being handled, except long polls.
 func (ns *Servers) InFlight() (busy []string) {

@@ -37,6 +37,7 @@ func (c *Conn) write(a protocol.Response) error {
 		buf := bufferPool.Get().(*[]byte)
 		var err error
 		if *buf, err = c.encode((*buf)[:0], a); err == nil {
+			c.noteWrite(len(*buf))
 			err = c.writeFrame(c.currentTurn(), c.out, *buf)
 		}
 		if cap(*buf) <= maxPooledBytes {
@@ -71,22 +72,21 @@ func (c *Conn) writeFrame(t turn, out io.Writer, frame []byte) error {
 }
 
 func (c *Conn) writeParts(parts net.Buffers) error {
-	if faketime.Enabled {
-		rest, err := c.awaitTurn(c.currentTurn(), c.out, parts[0])
-		if err != nil {
-			return err
-		}
-		parts[0] = rest
-		size := 0
-		for _, part := range parts {
-			size += len(part)
-		}
-		faketime.NoteTransfer(size)
+	size := 0
+	for _, part := range parts {
+		size += len(part)
 	}
+	c.noteWrite(size)
+	rest, err := c.awaitTurn(c.currentTurn(), c.out, parts[0])
+	if err != nil {
+		return err
+	}
+	parts[0] = rest
+	faketime.NoteTransfer(size)
 	if c.tls != nil {
 		return c.tls.writeParts(parts)
 	}
-	_, err := parts.WriteTo(c.nc)
+	_, err = parts.WriteTo(c.nc)
 	return err
 }
 
@@ -102,6 +102,7 @@ func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
 	}
 	c.mute = r.Throttle
 	c.input.end(resp != nil)
+	c.noteHandled()
 	err = c.write(resp)
 	if _, failed := err.(encodeError); failed { // as in Kafka, only this request fails
 		c.server.set.Log.Warn("request failed with UNKNOWN_SERVER_ERROR", "api", r.Key.String(), "client", r.ClientID, "reason", err.Error())

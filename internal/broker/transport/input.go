@@ -14,8 +14,9 @@ import (
 // input reads from a raw connection and tracks whether the client has written anything that the
 // broker has not processed. It belongs below any layer that buffers or decrypts.
 type input struct {
-	source  source
-	changed func() // called when drained may have become true
+	source    source
+	changed   func()       // called when drained may have become true
+	isWatched *atomic.Bool // changed is also wanted when awaitsClient may have become true
 
 	// undispatched counts the bytes given to the frame reader whose request has not begun.
 	undispatched atomic.Int64
@@ -25,11 +26,12 @@ type input struct {
 
 	// mu makes a read from the source and the update of buffered atomic, so that drained never
 	// misses bytes between the socket and a handler. It is not held while a read blocks.
-	mu       sync.Mutex
-	buffered bool // bytes were read that may hold an unprocessed request
-	handling bool
-	key      wire.Key        // of the current request, if handling
-	heldBy   <-chan struct{} // closed when the latest hold, pause or delay ends
+	mu        sync.Mutex
+	buffered  bool // bytes were read that may hold an unprocessed request
+	isReading bool // a read has begun, and has consumed nothing yet
+	handling  bool
+	key       wire.Key        // of the current request, if handling
+	heldBy    <-chan struct{} // closed when the latest hold, pause or delay ends
 }
 
 // source is the platform's part of an input.
@@ -42,8 +44,8 @@ type source interface {
 	unread() int
 }
 
-func (in *input) init(raw net.Conn, changed func()) {
-	in.changed = changed
+func (in *input) init(raw net.Conn, changed func(), isWatched *atomic.Bool) {
+	in.changed, in.isWatched = changed, isWatched
 	if mem, ok := raw.(*memnet.Conn); ok {
 		in.source = memorySource{in, mem}
 	} else {
@@ -53,8 +55,7 @@ func (in *input) init(raw net.Conn, changed func()) {
 
 // Read implements io.Reader.
 func (in *input) Read(b []byte) (int, error) {
-	// The layers above ask for more only when they hold no complete request.
-	if in.undispatched.Load() == 0 && in.setBuffered(false) {
+	if in.beginRead() || in.isWatched.Load() {
 		in.changed()
 	}
 	n, err := in.source.read(b)
@@ -66,11 +67,29 @@ func (in *input) Read(b []byte) (int, error) {
 // arrived returns the number of bytes that have come from the client, including the unread ones.
 func (in *input) arrived() int64 { return in.bytes.Load() + int64(in.source.unread()) }
 
-func (in *input) setBuffered(buffered bool) (was bool) {
+// beginRead reports whether it has cleared buffered.
+func (in *input) beginRead() (hasCleared bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	was, in.buffered = in.buffered, buffered
-	return was
+	in.isReading = true
+	// The layers above ask for more only when they hold no complete request.
+	hasCleared = in.buffered && in.undispatched.Load() == 0
+	in.buffered = in.buffered && !hasCleared
+	return hasCleared
+}
+
+// noteBytes is called no later than a read consumes bytes.
+func (in *input) noteBytes() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.buffered, in.isReading = true, false
+}
+
+// awaitsClient reports whether a read waits for bytes that the client has not written.
+func (in *input) awaitsClient() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.isReading && !in.source.readable()
 }
 
 // begin records that a request is being handled. expectsResponse is false for acks=0.
@@ -151,7 +170,7 @@ func (s memorySource) read(b []byte) (int, error) {
 	if err := s.conn.WaitReadable(); err != nil {
 		return 0, err
 	}
-	s.in.setBuffered(true)
+	s.in.noteBytes()
 	return s.conn.Read(b)
 }
 
@@ -167,7 +186,7 @@ type opaqueSource struct {
 func (s opaqueSource) read(b []byte) (int, error) {
 	n, err := s.conn.Read(b)
 	if n > 0 {
-		s.in.setBuffered(true)
+		s.in.noteBytes()
 	}
 	return n, err
 }

@@ -59,7 +59,9 @@ func (s *socketSource) tryRead(fd uintptr) (done bool) {
 	defer s.in.mu.Unlock()
 	for {
 		if s.n, s.err = syscall.Read(int(fd), s.buf); s.err != syscall.EINTR {
-			s.in.buffered = s.in.buffered || s.n > 0
+			if s.n > 0 {
+				s.in.buffered, s.in.isReading = true, false
+			}
 			return s.err != syscall.EAGAIN
 		}
 	}

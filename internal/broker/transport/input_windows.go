@@ -31,7 +31,7 @@ func (s socketSource) read(b []byte) (int, error) {
 		return 0, err
 	}
 	if s.readable() {
-		s.in.setBuffered(true)
+		s.in.noteBytes()
 	}
 	return s.opaqueSource.read(b)
 }

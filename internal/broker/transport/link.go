@@ -79,6 +79,9 @@ func (c *Conn) received(n int) error {
 	if perSecond <= 0 {
 		return nil
 	}
+	if c.state.Load() == stateIdle { // otherwise this read is ahead of the current request
+		c.Waits()
+	}
 	if !eventloop.SleepUnless(c.server.link.in.take(time.Now(), n, perSecond), c.done) {
 		return net.ErrClosed
 	}
@@ -139,6 +142,7 @@ func (c *Conn) enqueue(t turn, b []byte) error {
 	}
 	u := c.sendQueue
 	for !u.put(delayedResponse{b: b, at: time.Now().Add(c.Latency()), turn: t}) {
+		c.Waits()
 		select {
 		case <-u.room:
 		case <-c.done:

@@ -20,6 +20,7 @@ type outcome struct {
 
 	code   wire.Code // see Request.Explain
 	detail string
+	byRule bool
 }
 
 // ClientKey identifies the client of the connection's latest request.
@@ -32,6 +33,13 @@ func (c *Conn) ClientKey() journal.ClientKey {
 func (r *Request) Explain(code wire.Code, detail string) {
 	if c := r.Conn(); c != nil && c.outcome.code == wire.None {
 		c.outcome.code, c.outcome.detail = code, detail
+	}
+}
+
+// ExplainFault is Explain for an error that a fault rule causes.
+func (r *Request) ExplainFault(code wire.Code, rule string) {
+	if c := r.Conn(); c != nil && c.outcome.code == wire.None {
+		c.outcome.code, c.outcome.detail, c.outcome.byRule = code, "caused by "+rule, true
 	}
 }
 
@@ -54,8 +62,8 @@ func (r *Request) RecordOutcome(resp protocol.Response, err error) {
 		return
 	}
 	ns, o := c.server.set, &c.outcome
-	code, detail := o.code, o.detail
-	o.code, o.detail = wire.None, ""
+	code, detail, byRule := o.code, o.detail, o.byRule
+	o.code, o.detail, o.byRule = wire.None, "", false
 	f := protocol.FirstFailure(resp)
 	if wire.NoAcks(r.Body) && code != wire.None {
 		f.Code, detail = code, detail+"; with acks=0, the client gets no error"
@@ -85,6 +93,7 @@ func (r *Request) RecordOutcome(resp protocol.Response, err error) {
 	o.client.NoteError(journal.ClientError{
 		Key: r.Key, Code: f.Code, Group: group, Conn: c.ID,
 		Resource: cmp.Or(f.Name, group), Partition: f.Partition, Detail: f.Message, At: ns.Clock.Now(),
+		ByBroker: f.Code == code && !byRule,
 	})
 }
 

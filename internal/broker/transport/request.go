@@ -38,6 +38,18 @@ type Request struct {
 	Throttle time.Duration
 	// ResponseLost means that a fault rule will discard the response.
 	ResponseLost bool
+	// Wait, if not nil, is notified when a fetch has waited and is about to read its response.
+	Wait WaitObserver
+}
+
+// A WaitObserver may set ResponseLost. It may run a user's code, so its caller holds no lock.
+type WaitObserver interface{ Ended() }
+
+// EndWait notifies r.Wait.
+func (r *Request) EndWait() {
+	if r.Wait != nil {
+		r.Wait.Ended()
+	}
 }
 
 // Traits returns the traits of the request's client.
@@ -92,11 +104,12 @@ type Peer interface {
 	HoldUntil(released <-chan struct{})
 
 	// Ordered reports whether the request takes turns with others so that runs are repeatable.
-	// If it does not, Park and Wake do nothing.
+	// If it does not, Park does nothing.
 	Ordered() bool
 	// Park gives up the turn. The returned function waits for the next one.
 	Park() (unpark func())
-	// Wake queues a parked request for its turn. The code that unblocks the request calls it.
+	// Wake marks a waiting request as freed, and queues an ordered one for its turn. The code that
+	// unblocks the request calls it first.
 	Wake()
 }
 

@@ -62,6 +62,7 @@ type Servers struct {
 	release   *release.Release
 	decoding  *budget
 	givenUp   givenUp
+	watched   atomic.Int64 // see freedState
 	connIDs   atomic.Uint64
 	turns     atomic.Int64 // see sleepAlone
 	usesTCP   atomic.Bool  // a listener or a connection has been a socket of the operating system
@@ -165,15 +166,20 @@ func (ns *Servers) Connections() (all []*Conn) {
 	return all
 }
 
-// DropConnections closes the connections of a client and returns their number. If scope is not
+// DropConnections closes the connections of a client and returns how many were open. If scope is not
 // empty, it closes only those of the scope with that prefix.
 func (ns *Servers) DropConnections(client, scope string) int {
 	n := 0
 	for _, cn := range ns.Connections() {
 		if id := cn.ClientID(); (id == client || cn.FullName(id) == client) && strings.HasPrefix(cn.Scope(), scope) {
+			if cn.IsOpen() && !cn.Abandoned() {
+				n++
+			}
 			cn.Close("closed by the test (DropConnections)")
-			n++
 		}
 	}
 	return n
 }
+
+// LastConnID returns the highest ID of a connection so far.
+func (ns *Servers) LastConnID() uint64 { return ns.connIDs.Load() }

@@ -79,6 +79,15 @@ func (p *Partition) Forget(conn Conn, client Client) {
 	}
 }
 
+// Reject records that a fetch has failed because of a new leader or leader epoch.
+func (p *Partition) Reject(conn Conn, client Client) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if src := p.sources[sourceKey{conn, client}]; src != nil {
+		src.rejected = true
+	}
+}
+
 // isBuffered reports whether the client may have records of the partition that it has not processed.
 // It may then leave the partition out. Records that are committed are no longer buffered.
 func (r *reader) isBuffered() bool { return r.src.sentUpTo > max(r.a.committed, 0) }
@@ -126,6 +135,8 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp, at Ins
 			isTooNew := r.current() && !at.Includes(r.src.activity, r.src.firstRequest) && !r.isBuffered()
 			switch {
 			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
+			case r.current() && r.src.rejected && !r.isBuffered():
+				hint = a.label() + " has a new leader or leader epoch, which its consumer has not used yet"
 			case r.current() && !r.active(since):
 				hint = a.label() + " was fetched earlier; has the consumer paused it or stopped polling?"
 			case isTooNew, r.current() && r.awaitsConfirmation():

@@ -53,6 +53,7 @@ type source struct {
 	firstRequest uint64 // every request since this one has included the partition
 	sentUpTo     int64  // the offset after the records of that read; 0 if it had none
 	forgotten    bool   // the client has since removed the partition from its session
+	rejected     bool   // a later read has failed, because the partition has another leader or epoch
 }
 
 type outsider struct {
@@ -111,6 +112,9 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		src.firstRequest, out.Positioned = f.Activity.Request(), true
 	}
 	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
+	if src.rejected {
+		src.rejected, out.Positioned = false, true
+	}
 	if f.Next > f.Offset {
 		src.sentUpTo = f.Next
 	}

@@ -36,6 +36,11 @@ const (
 	// SharesBrokerLock means that its heartbeats, fetches and commits wait for one mutex per broker,
 	// and that it passes no empty response on to the application.
 	SharesBrokerLock
+	// EndsFetchesToRejoin means that it rejoins only after its fetches in flight have ended.
+	EndsFetchesToRejoin
+	// RedialsKilledCoordinator means that its KIP-848 heartbeats look for another coordinator only
+	// after its metadata has lost the old one.
+	RedialsKilledCoordinator
 	// alwaysFetchesAgain means that the library has no call for a single fetch.
 	alwaysFetchesAgain
 	// asksForSessionByDefault means that even a single fetch asks for a fetch session.
@@ -69,7 +74,9 @@ var AnyNamed = Library{Name: "any named client", Evidence: []Evidence{
 
 // Libraries lists the client libraries, and the traits that they have beyond [AnyNamed].
 var Libraries = []Library{
-	{"franz-go", "1.22.5", []string{"kgo"}, franzSettings, nil},
+	{"franz-go", "1.22.5", []string{"kgo"}, franzSettings, []Evidence{
+		{RedialsKilledCoordinator, "TestFastForwardKeepsReconnectingClients"},
+	}},
 	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, nil},
 	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
 		{SkipsAssignments, "TestShortcutsChangeNoCallbackInJava"}, // with -all-callbacks
@@ -92,6 +99,7 @@ var Libraries = []Library{
 		{DisconnectsToRejoin, "TestEvictedMembersReturnInOrderOfClientID"},
 		{CommitsMovedPartitions, "TestKafkaGoCommitsAPartitionThatHasMoved"},
 		{IgnoresNewTopics, "TestKafkaGoThatJoinsBeforeItsTopicIsDiagnosed"},
+		{EndsFetchesToRejoin, "TestFastForwardKeepsReconnectingClients"},
 	}},
 	{"KafkaJS", "2.2.4", nil, kafkaJSSettings, nil}, // it accepts MEMBER_ID_REQUIRED only once
 	{"aiokafka", "0.14.0", nil, pythonSettings, nil},

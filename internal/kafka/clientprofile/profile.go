@@ -63,7 +63,7 @@ func (p *Profile) Traits(req kmsg.Request) Traits {
 		t &^= RetriesMemberIDRequired
 	}
 	if joinVersion < firstReaderJoin || joinVersion > lastReaderJoin {
-		t &^= CommitsMovedPartitions | IgnoresNewTopics
+		t &^= CommitsMovedPartitions | IgnoresNewTopics | EndsFetchesToRejoin
 	}
 	return t
 }

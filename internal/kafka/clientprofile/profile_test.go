@@ -18,7 +18,7 @@ func TestTraitsOfSoftware(t *testing.T) {
 		want          Traits
 	}{
 		{"", "", DisconnectsToRejoin},
-		{"kgo", "1", other},
+		{"kgo", "1", other | RedialsKilledCoordinator},
 		{"kafka-python", "1", other},
 		{"aiokafka", "1", other},
 		{"billing", "1", other},
@@ -43,7 +43,7 @@ func TestTraitsOfJoinDependOnItsVersion(t *testing.T) {
 	named.Identify("kgo", "1")
 	for v := range int16(10) {
 		join := &kmsg.JoinGroupRequest{Version: v}
-		for _, trait := range []Traits{CommitsMovedPartitions, IgnoresNewTopics} {
+		for _, trait := range []Traits{CommitsMovedPartitions, IgnoresNewTopics, EndsFetchesToRejoin} {
 			assert.Equal(t, v == 1 || v == 2, anonymous.Traits(join).Has(trait), "v%d", v)
 			assert.False(t, named.Traits(join).Has(trait), "v%d", v)
 		}

@@ -1,0 +1,94 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+const (
+	// freedLimit bounds AwaitFreed.
+	freedLimit = 2 * time.Second
+	// maxFreedRounds bounds a chain of requests that free each other, such as a write and a fetch. Clients
+	// that keep sending would never let it end.
+	maxFreedRounds = 4
+)
+
+type freedConn struct {
+	conn  *Conn
+	rests uint64
+}
+
+func (f freedConn) isDone() bool {
+	isFreed, rests := f.conn.isFreed()
+	return !isFreed || (rests != f.rests && f.conn.IsOpen())
+}
+
+// AwaitFreed waits until each freed request is handled or waits for something else, and each closed
+// connection has ended. It reports whether there were any. It must not be called on the loop.
+func (ns *Servers) AwaitFreed() (waited bool) {
+	freed := ns.freedConns()
+	if len(freed) == 0 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), freedLimit)
+	defer cancel()
+	for round := 0; round < maxFreedRounds && len(freed) > 0; round++ {
+		err := ns.Loop.Await(ctx, func() bool {
+			freed = slices.DeleteFunc(freed, freedConn.isDone)
+			return len(freed) == 0
+		})
+		if errors.Is(err, context.DeadlineExceeded) {
+			ns.giveUpOn(freed)
+		}
+		if err != nil {
+			break
+		}
+		ns.Loop.Do(func() {}) // the end of the turn may respond to other members
+		freed = ns.freedConns()
+	}
+	return true
+}
+
+func (ns *Servers) freedConns() (all []freedConn) {
+	if ns.watched.Load() == 0 {
+		return nil
+	}
+	// A removed broker is no longer listed, but Remove has waited for its responses.
+	for _, n := range ns.All() {
+		for _, c := range n.watchedConns() {
+			if isFreed, rests := c.isFreed(); isFreed {
+				all = append(all, freedConn{c, rests})
+			}
+		}
+	}
+	return all
+}
+
+func (n *Server) watchedConns() (all []*Conn) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for c := range n.conns {
+		if c.freed.isWatched.Load() {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// giveUpOn adds the time limit to the timeline, and keeps later calls from waiting for the same requests.
+func (ns *Servers) giveUpOn(freed []freedConn) {
+	for _, f := range freed {
+		f.conn.changeFreed(func(s *freedState) {
+			s.rest()
+			s.isClosed = false
+		})
+	}
+	c := freed[0].conn
+	ns.Journal.NoteTimeLimitIn(c.Scope(), "a call continues", freedLimit,
+		fmt.Sprintf("broker %d is still handling a request of client %q", c.NodeID(), display.Bounded(c.ClientID())))
+}
