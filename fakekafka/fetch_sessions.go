@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 )
 
 // FetchSession is a snapshot of an incremental fetch session (KIP-227) and its broker.
@@ -34,8 +35,8 @@ func (s *FetchSessions) covers(session dataplane.FetchSession) bool {
 		slices.ContainsFunc(session.Partitions, func(p fetchsession.MemberInfo) bool { return s.k.owns(p.Topic) })
 }
 
-// List returns the open sessions, ordered by broker and ID. A session opens with the response to
-// a client's first fetch, which may wait for records.
+// List returns the open sessions of the running brokers, ordered by broker and ID. A session opens
+// with the response to a client's first fetch, which may wait for records.
 func (s *FetchSessions) List() []FetchSession {
 	var sessions []FetchSession
 	for _, session := range s.k.embedded().Data.FetchSessions() {
@@ -71,7 +72,10 @@ func (s *FetchSessions) Evict(id int32) error {
 // is still waiting for records: the fetch gets its usual response, and the next one gets
 // FETCH_SESSION_ID_NOT_FOUND. After [Group.AwaitFetching], it therefore reaches every member that
 // uses sessions.
-func (s *FetchSessions) EvictAll() int { return s.k.evictions.Evict(s.k.embedded().Data, s.covers) }
+func (s *FetchSessions) EvictAll() int {
+	defer s.k.settle()
+	return s.k.evictions.Evict(s.k.embedded().Data, s.covers)
+}
 
 // Reopened is like [FetchSessions.AwaitReopened], but returns an error. The context bounds the wait.
 func (s *FetchSessions) Reopened(ctx context.Context) error {
@@ -101,7 +105,10 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 
 // AwaitReopened waits until the client of each session that Evict or EvictAll has removed has
 // opened a new one, for at least one of the same partitions. Records that are produced afterwards
-// are fetched in the new session.
+// are fetched in the new session. If the cache is full, the client's request for a session suffices.
+//
+// A client can also drop its session by itself, as in a rebalance. Only the client's NotFound in
+// [FetchSessions.Stats] proves that it has got the error.
 //
 // It ignores a session that was out of use, if one that was in use was evicted with it. A session
 // is out of use if its client has disconnected, or if each of its partitions was deleted, was taken
@@ -114,5 +121,6 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 func (s *FetchSessions) AwaitReopened(tb testing.TB) {
 	tb.Helper()
 	s.k.skipIfReal(tb)
-	s.k.await(tb, "", s.Reopened)
+	isReopening := func() bool { return s.k.evictions.IsReopening(s.k.embedded().Data) }
+	s.k.awaitAbout(tb, wait.Subject{IsDelayed: isReopening}, s.Reopened)
 }

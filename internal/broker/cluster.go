@@ -132,7 +132,7 @@ func build(o Options) (_ *Cluster, err error) {
 	if o.FastRestart {
 		c.restarts = coordinator.NewFastRestart(c.Groups)
 	}
-	var start int64
+	start := c.storage.Starts()
 	if o.StableIDs {
 		// Producers outlive a restart. If two shared an ID, a batch could be dropped as a duplicate.
 		start = time.Now().UnixMicro()
@@ -141,7 +141,7 @@ func build(o Options) (_ *Cluster, err error) {
 	fetchCap := fetchcap.Limits{Max: o.MaxFetchWait, Idle: o.IdleFetchWait}
 	c.Data = dataplane.New(dataplane.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
-		Seed: o.Seed, FetchCap: fetchCap, Dormancy: c.newDormancy(),
+		Seed: o.Seed, Start: uint64(start), FetchCap: fetchCap, Dormancy: c.newDormancy(),
 	})
 	c.Shares = share.New(share.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups,

@@ -199,7 +199,8 @@ const cachedPartitionBytes = 350
 // full serves a full fetch. Its response lists all requested partitions, and it may open a session.
 func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
-	if kind == fetchsession.Full && !f.h.Meta.Guard.MayCache(len(list)*cachedPartitionBytes) {
+	wantsSession := kind == fetchsession.Full
+	if wantsSession && !f.h.Meta.Guard.MayCache(len(list)*cachedPartitionBytes) {
 		kind = fetchsession.Sessionless // as when the cache is full
 	}
 	opening := &openSession{disconnected: f.r.Peer.Done()}
@@ -252,6 +253,9 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 		sh.mu.Unlock()
 	}
 	if id == fetchsession.NoSession {
+		if wantsSession {
+			f.noteRefused(opening, list)
+		}
 		if f.watches {
 			f.unwatch()
 		}

@@ -20,6 +20,7 @@ import (
 type fetchSessions struct {
 	h      *Handler
 	broker int32
+	starts uint64        // the broker's earlier starts
 	slots  int           // max.incremental.fetch.session.cache.slots when the broker started
 	turn   atomic.Uint32 // counts the attempts to open a session, to choose the shard
 	// shards are created on first use, because most brokers in a test never need one.
@@ -30,6 +31,7 @@ type sessionShard struct {
 	mu       sync.Mutex
 	cache    *fetchsession.Shard
 	openings []*opening // they may open their sessions in any shard
+	refused  []*opening // for each connection, the latest one that got no session
 }
 
 // openSession holds a session's lock and its pending changes. It is stored in
@@ -54,7 +56,9 @@ func (f *fetchSessions) shard(i int) *sessionShard {
 	if sh := concurrent.Load(&f.shards[i]); sh != nil {
 		return sh
 	}
-	random := rand.New(rand.NewPCG(f.h.Seed, uint64(f.broker)<<8|uint64(i)))
+	// No start may repeat the IDs of another, or a client would continue in another client's session.
+	const spread = 0x9e3779b97f4a7c15 // keeps the next start apart from the next seed
+	random := rand.New(rand.NewPCG(f.h.Seed^(f.h.Start*spread), f.starts<<40|uint64(f.broker)<<8|uint64(i)))
 	concurrent.CompareAndSwap(&f.shards[i], nil, &sessionShard{cache: fetchsession.NewShard(i, f.slots, random)}) // another goroutine may win
 	return concurrent.Load(&f.shards[i])
 }
@@ -74,8 +78,11 @@ func (f *fetchSessions) eachShard(fn func(*sessionShard)) {
 func (h *Handler) ResetSessions(broker int32) {
 	h.mu.Lock()
 	next := maps.Clone(*concurrent.Load(&h.caches))
-	old := next[broker]
-	next[broker] = &fetchSessions{h: h, broker: broker, slots: h.Meta.BrokerConfig(broker).FetchSessionSlots}
+	old, cache := next[broker], &fetchSessions{h: h, broker: broker, slots: h.Meta.BrokerConfig(broker).FetchSessionSlots}
+	if old != nil {
+		cache.starts = old.starts + 1
+	}
+	next[broker] = cache
 	concurrent.Store(&h.caches, &next)
 	h.mu.Unlock()
 	if old != nil {

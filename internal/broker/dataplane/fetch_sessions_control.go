@@ -17,11 +17,14 @@ type FetchSession struct {
 	fetchsession.Info
 }
 
-// FetchSessions returns the open sessions, ordered by broker and ID.
+// FetchSessions returns the open sessions of the running brokers, ordered by broker and ID.
 func (h *Handler) FetchSessions() []FetchSession {
 	var all []FetchSession
+	meta := h.Meta.Load()
 	for _, s := range h.sessionsInOrder() {
-		all = append(all, s.FetchSession)
+		if meta.IsAlive(s.Broker) {
+			all = append(all, s.FetchSession)
+		}
 	}
 	return all
 }

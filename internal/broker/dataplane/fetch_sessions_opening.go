@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
@@ -28,14 +29,10 @@ type topicPartition struct {
 // announce lists a full fetch as an opening until done is called. Call it before the first read,
 // from which on the client counts as fetching.
 func (f *fetchOp) announce(o *openSession, list []fetchsession.Partition) (done func()) {
-	if f.sessions.slots < fetchsession.NumShards || len(list) == 0 { // no session will open
+	op, sh := f.newOpening(o, list)
+	if op == nil {
 		return func() {}
 	}
-	op := &opening{o, f.r.ClientID, o.used, ledgerConn(f.r), make([]topicPartition, len(list))}
-	for i := range list {
-		op.partitions[i] = topicPartition{list[i].Topic, list[i].Partition}
-	}
-	sh := f.sessions.shard(int(f.r.Session.ID % fetchsession.NumShards))
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	sh.openings = append(sh.openings, op)
@@ -46,34 +43,63 @@ func (f *fetchOp) announce(o *openSession, list []fetchsession.Partition) (done 
 	}
 }
 
-// sessionsAndOpenings returns the open sessions, followed by the openings that match, still have a
-// client and have not been evicted yet.
-func (h *Handler) sessionsAndOpenings(match func(FetchSession) bool) []sessionUse {
-	// In this order, a session that opens meanwhile is in at least one of the lists.
-	var openings []sessionUse
+// noteRefused records that a full fetch has asked for a session and got none, because there is no room.
+func (f *fetchOp) noteRefused(o *openSession, list []fetchsession.Partition) {
+	op, sh := f.newOpening(o, list)
+	if op == nil {
+		return
+	}
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	isOutdated := func(old *opening) bool { return old.conn.Done == op.conn.Done || concurrent.Closed(old.conn.Done) }
+	sh.refused = append(slices.DeleteFunc(sh.refused, isOutdated), op)
+}
+
+// newOpening also returns the shard that lists it. It returns nil if no session can ever open.
+func (f *fetchOp) newOpening(o *openSession, list []fetchsession.Partition) (*opening, *sessionShard) {
+	if f.sessions.slots < fetchsession.NumShards || len(list) == 0 {
+		return nil, nil
+	}
+	op := &opening{o, f.r.ClientID, o.used, ledgerConn(f.r), make([]topicPartition, len(list))}
+	for i := range list {
+		op.partitions[i] = topicPartition{list[i].Topic, list[i].Partition}
+	}
+	return op, f.sessions.shard(int(f.r.Session.ID % fetchsession.NumShards))
+}
+
+// openings returns the openings in flight, and those that were refused.
+func (h *Handler) openings() (inFlight, refused []sessionUse) {
 	for _, cache := range h.allCaches() {
 		cache.eachShard(func(sh *sessionShard) {
 			for _, op := range sh.openings {
-				if !op.evicted() {
-					openings = append(openings, op.snapshot(cache.broker))
-				}
+				inFlight = append(inFlight, op.snapshot(cache.broker))
+			}
+			for _, op := range sh.refused {
+				refused = append(refused, op.snapshot(cache.broker))
 			}
 		})
 	}
+	return inFlight, refused
+}
+
+// sessionsAnd returns the open sessions, followed by those of the openings that match, still have a
+// client and have not been evicted yet. A session that has opened since the openings were read is
+// listed once.
+func (h *Handler) sessionsAnd(openings []sessionUse, match func(FetchSession) bool) []sessionUse {
 	all := h.sessionsInOrder()
 	isOpen := make(map[*openSession]bool, len(all))
 	for _, s := range all {
 		isOpen[s.holder] = true
 	}
-	return append(all, slices.DeleteFunc(openings, func(s sessionUse) bool {
-		return isOpen[s.holder] || !match(s.FetchSession) || s.disconnected()
+	return append(all, slices.DeleteFunc(slices.Clone(openings), func(s sessionUse) bool {
+		return isOpen[s.holder] || s.holder.isEvictedByTest() || !match(s.FetchSession) || s.disconnected()
 	})...)
 }
 
-func (op *opening) evicted() bool {
-	op.holder.mu.Lock()
-	defer op.holder.mu.Unlock()
-	return op.holder.evictOnOpen
+func (o *openSession) isEvictedByTest() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.evictOnOpen
 }
 
 func (op *opening) snapshot(broker int32) sessionUse {

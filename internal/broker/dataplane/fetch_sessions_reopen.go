@@ -28,12 +28,17 @@ type eviction struct {
 func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	open := h.sessionsAndOpenings(match)
-	e.dropReplaced(open) // a client that is already reopening a session needs only one more
+	inFlight, refused := h.openings()
+	open := h.sessionsAnd(inFlight, match)
+	e.dropReplaced(h, open, refused) // a client that is already reopening a session needs only one more
 	e.known = map[*openSession]bool{}
+	for _, s := range slices.Concat(inFlight, refused) {
+		// The session that a pending client is opening must still count when it opens, or is refused.
+		e.known[s.holder] = !slices.ContainsFunc(e.pending, func(v eviction) bool { return v.conn.Done == s.conn.Done })
+	}
 	for _, s := range open {
-		if !match(s.FetchSession) {
-			e.known[s.holder] = true
+		e.known[s.holder] = !match(s.FetchSession)
+		if e.known[s.holder] {
 			continue
 		}
 		if wanted := h.wantedPartitions(s); h.evictNowOrOnOpen(s) {
@@ -64,38 +69,58 @@ func (e *Evictions) Any() bool {
 func (e *Evictions) Unreplaced(h *Handler) (sessions []FetchSession) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.dropReplaced(h.sessionsInOrder())
+	_, refused := h.openings()
+	e.dropReplaced(h, h.sessionsInOrder(), refused)
 	for _, v := range e.pending {
 		sessions = append(sessions, v.FetchSession)
 	}
 	return sessions
 }
 
-// dropReplaced forgets the evictions that a new session replaces. Clients may share an ID, so each
-// new session replaces at most one: the one with which it has the most partitions in common.
-func (e *Evictions) dropReplaced(open []sessionUse) {
+// IsReopening reports whether a full fetch is in flight whose session may replace an evicted one.
+func (e *Evictions) IsReopening(h *Handler) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	inFlight, _ := h.openings()
+	return slices.ContainsFunc(inFlight, func(s sessionUse) bool { return !e.known[s.holder] && e.replacedBy(h, s) >= 0 })
+}
+
+// dropReplaced forgets the evictions that a new session replaces. A client that was refused one has
+// recovered too: it continues without a session.
+func (e *Evictions) dropReplaced(h *Handler, open, refused []sessionUse) {
 	if len(e.pending) == 0 {
 		return
 	}
-	for _, s := range open {
+	for _, s := range slices.Concat(open, refused) {
 		if e.known[s.holder] {
 			continue
 		}
-		best, maxCommon := -1, 0
-		for i, v := range e.pending {
-			if v.ClientID != s.ClientID {
-				continue
-			}
-			if n := commonPartitions(v.Partitions, s.Partitions); n > maxCommon {
-				best, maxCommon = i, n
-			}
-		}
-		if best >= 0 {
-			e.pending, e.known[s.holder] = slices.Delete(e.pending, best, best+1), true
+		if i := e.replacedBy(h, s); i >= 0 {
+			e.pending, e.known[s.holder] = slices.Delete(e.pending, i, i+1), true
 		}
 	}
 	// The client may have been about to move a session's partitions to its other sessions.
 	e.pending = slices.DeleteFunc(e.pending, latestUses(open).supersede)
+}
+
+// replacedBy returns the index of the eviction that a new session replaces, or -1. Clients may share an
+// ID, so that is the one of the same connection, or else the one with the most partitions in common.
+func (e *Evictions) replacedBy(h *Handler, s sessionUse) int {
+	best, maxCommon := -1, 0
+	for i, v := range e.pending {
+		if v.ClientID != s.ClientID {
+			continue
+		}
+		n := commonPartitions(v.Partitions, s.Partitions)
+		if n > 0 && v.conn.Done == s.conn.Done {
+			return i
+		}
+		// A client keeps its connection to a broker for as long as it reads from that broker.
+		if n > maxCommon && (v.Broker != s.Broker || len(h.wantedPartitions(v.sessionUse)) == 0) {
+			best, maxCommon = i, n
+		}
+	}
+	return best
 }
 
 func commonPartitions(a, b []fetchsession.MemberInfo) (n int) {

@@ -31,6 +31,7 @@ type Deps struct {
 	Txns    TxnVerifier
 
 	Seed     uint64 // for fetch session IDs
+	Start    uint64 // also for those IDs: it differs between the clusters that a client can outlive
 	FetchCap fetchcap.Limits
 	Dormancy *fetchcap.Dormancy
 }

@@ -75,6 +75,14 @@ func Open(e eventloop.Env, o Options) (_ *Manager, err error) {
 	return m, nil
 }
 
+// Starts returns how often the directory was restored. It returns 0 for a nil Manager.
+func (m *Manager) Starts() int64 {
+	if m == nil {
+		return 0
+	}
+	return m.cluster.Starts
+}
+
 func (m *Manager) wrap(err error) error {
 	if err == nil {
 		return nil
