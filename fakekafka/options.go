@@ -164,7 +164,8 @@ func Logger(l *slog.Logger) Option {
 }
 
 // Seed sets the seed for IDs and random choices. By default it is random, and a failed test logs
-// it.
+// it. Without a [DataDir], the next cluster with the same seed repeats member IDs. A client that
+// outlives the first cluster can then share its ID with another, so restart the clients too.
 func Seed(n uint64) Option {
 	return core.Option(func(o *core.Options) error {
 		if n == 0 {
@@ -254,8 +255,12 @@ func Assignor(name string, a assignors.ServerAssignor) Option {
 // StableIDs lets running clients continue when a cluster without a [DataDir] is replaced by a new
 // one at the same address. The cluster ID is fixed, unless [Seed] or [ClusterID] sets it, and a
 // topic's ID follows from the cluster ID and the topic's name. A topic that is deleted and created
-// again still gets a new ID, and producer IDs are not reused. With a DataDir the option
-// has no effect, because IDs are stored.
+// again still gets a new ID, and producer and fetch session IDs are not reused. With a DataDir the
+// option has no effect, because IDs are stored.
+//
+// Leader epochs start at 0 again. If one was higher, sarama and librdkafka consumers hang until they
+// are restarted, and [Cluster.Diagnoses] names them. With [Seed], member IDs repeat too, so two
+// workers can share one.
 func StableIDs() Option {
 	return embeddedOnly("StableIDs", core.Set(func(o *core.Options) { o.Broker.StableIDs = true }))
 }

@@ -27,7 +27,7 @@ func (c Cluster) currentFindings() (all []Finding) {
 				Message: fmt.Sprintf("client %q asked for topic %q, which does not exist%s", l.Client, l.Topic, c.suggestion("", l.Topic))})
 		}
 	}
-	return slices.Concat(all, c.createdByMistake(""), c.blockedConsumers())
+	return slices.Concat(all, c.createdByMistake(""), c.blockedConsumers(), c.clientsOfEarlierCluster())
 }
 
 // findings returns the first few disconnected members, unassigned topics, subscriptions to missing
