@@ -30,16 +30,14 @@ func (c *Conn) ClientKey() journal.ClientKey {
 
 // Explain gives the reason for an error of the request, which its response may have no field for.
 // Only the first call counts.
-func (r *Request) Explain(code wire.Code, detail string) {
-	if c := r.Conn(); c != nil && c.outcome.code == wire.None {
-		c.outcome.code, c.outcome.detail = code, detail
-	}
-}
+func (r *Request) Explain(code wire.Code, detail string) { r.explain(code, detail, false) }
 
 // ExplainFault is Explain for an error that a fault rule causes.
-func (r *Request) ExplainFault(code wire.Code, rule string) {
+func (r *Request) ExplainFault(code wire.Code, rule string) { r.explain(code, "caused by "+rule, true) }
+
+func (r *Request) explain(code wire.Code, detail string, byRule bool) {
 	if c := r.Conn(); c != nil && c.outcome.code == wire.None {
-		c.outcome.code, c.outcome.detail, c.outcome.byRule = code, "caused by "+rule, true
+		c.outcome.code, c.outcome.detail, c.outcome.byRule = code, detail, byRule
 	}
 }
 

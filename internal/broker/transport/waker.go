@@ -31,7 +31,8 @@ func (w *Waker) Wake() {
 func (w *Waker) Sleep(r *Request) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch w.sleeper = r.Conn(); {
+	w.sleeper = r.Conn()
+	switch {
 	case w.sleeper == nil:
 	case len(w.C) == 0:
 		w.sleeper.Waits()
