@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
@@ -109,6 +110,33 @@ func TestFenceRejectsCommitsUntilTheMemberRejoins(t *testing.T) {
 	}
 	require.NoError(t, cl.CommitRecords(t.Context(), record))
 	g.RequireCommitted(t, "orders", 0, 1)
+}
+
+func TestFenceRejectsCommitsAfterTheFailedHeartbeat(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		member, other := connect(t, k, "a", memberOf("g", kip848)...), connect(t, k, "a")
+		g.AwaitFetching(t)
+		info, err := k.Topic("orders").Describe()
+		require.NoError(t, err)
+		req := kmsg.NewPtrOffsetCommitRequest()
+		req.Group = "g"
+		req.MemberID, req.Generation = member.GroupMetadata()
+		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", TopicID: info.ID,
+			Partitions: []kmsg.OffsetCommitRequestTopicPartition{{LeaderEpoch: -1}}}}
+		commit := func() error { // the member's own connection waits behind its join
+			resp, err := req.RequestWith(t.Context(), other)
+			require.NoError(t, err)
+			return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+		}
+		require.NoError(t, commit())
+
+		join := g.Hold(fk.Join)
+		defer join.Release()
+		g.Member("a").Fence()
+		join.Await(t)
+		require.ErrorIs(t, commit(), kerr.UnknownMemberID)
+	}, orders)
 }
 
 func TestDefaultLimitSufficesForANewPartition(t *testing.T) {
