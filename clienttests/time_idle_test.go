@@ -1,6 +1,7 @@
 package clienttests
 
 import (
+	"context"
 	"io"
 	"net"
 	"testing"
@@ -37,17 +38,31 @@ func TestKafkaGoTransportSeesNoErrorAfterSkip(t *testing.T) {
 	}
 }
 
-// If the broker's limit is the shorter one, it closes the connection in real time too.
+// If the broker's limit is the shorter one, it closes the connection in real time too. The test reads
+// the sockets itself. A second write would not show the close if the Transport had yet to return the
+// connection to its pool, because it would dial another.
 func TestSkipClosesKafkaGoTransportWithShortIdleLimit(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Config("connections.max.idle.ms", "29000"))
-	pool := &kafka.Transport{}
+	dialed := make(chan net.Conn, 8)
+	pool := &kafka.Transport{MetadataTTL: 1000 * time.Hour} // a refresh in flight would keep the client active
+	pool.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		nc, err := new(net.Dialer).DialContext(ctx, network, address)
+		dialed <- nc
+		return nc, err
+	}
 	defer pool.CloseIdleConnections()
 	w := &kafka.Writer{Addr: kafka.TCP(k.Bootstrap()), Topic: "orders", BatchSize: 1, RequiredAcks: kafka.RequireAll, MaxAttempts: 1, Transport: pool}
 	defer w.Close()
 	require.NoError(t, w.WriteMessages(t.Context(), kafka.Message{Value: []byte("x")}))
 	require.NoError(t, k.FastForward(time.Hour))
-	require.Error(t, w.WriteMessages(t.Context(), kafka.Message{Value: []byte("y")}))
+	require.Len(t, dialed, 2, "one for metadata and one for the write")
+	for range 2 {
+		nc := <-dialed
+		require.NoError(t, nc.SetReadDeadline(time.Now().Add(time.Minute)))
+		_, err := nc.Read(make([]byte, 1))
+		require.ErrorIs(t, err, io.EOF)
+	}
 }
 
 // kafka-go's Conn has no idle timeout.
