@@ -14,10 +14,13 @@ import (
 type ID uint64
 
 // Current returns the ID of the caller's bubble.
-func Current() ID {
+func Current() ID { return caller().bubble }
+
+// caller returns the calling goroutine, with only the start of its stack.
+func caller() goroutine {
 	buf := make([]byte, 128)
 	g, _ := parseGoroutine(string(buf[:runtime.Stack(buf, false)]))
-	return g.bubble
+	return g
 }
 
 // goroutine is an entry of a goroutine dump.

@@ -16,6 +16,7 @@ const (
 	// minLooks keeps a program that is starved of CPU from reaching YieldLimit at once.
 	minLooks = 10
 	// lockGrace is the real time in which a goroutine outside the bubble may release a shared mutex.
+	// A goroutine whose bubble is unknown gets the same time.
 	lockGrace = 20 * time.Millisecond
 )
 
@@ -24,12 +25,15 @@ const (
 // synctest.Wait meanwhile. Unlike a sleep, it does not move the clock. It costs more than both,
 // because it takes a dump of all goroutines.
 func Yield() bool {
-	id, began := Current(), faketime.RealNow()
+	self, began := caller(), faketime.RealNow()
 	for looks := 1; ; looks++ {
 		spin(min(time.Duration(looks*looks)*50*time.Microsecond, lockGrace))
-		s, waited := snapshotOf(id, sharedDump()), faketime.RealNow().Sub(began)
+		all, waited := sharedDump(), faketime.RealNow().Sub(began)
+		s, collecting := snapshotOf(self.bubble, all), collectingIn(self, all)
 		s.goroutines = slices.DeleteFunc(s.goroutines, goroutine.yields)
-		if len(s.waiting(busy)) == 0 && (len(s.blockers()) == 0 || waited > lockGrace) {
+		isBusy := len(s.waiting(busy)) > 0 || collecting == inBubble
+		mayContinue := len(s.blockers()) > 0 || collecting == unknownOrigin
+		if !isBusy && (!mayContinue || waited > lockGrace) {
 			return true
 		}
 		if waited > YieldLimit && looks >= minLooks {
