@@ -55,12 +55,13 @@ var clock struct {
 	paces      map[*pace]bool
 	sockets    socketTable
 	flights    flights
+	monitor    monitor
 }
 
 func init() {
 	useOneProcessor()
 	ballast = make([]byte, ballastSize)
-	clock.paces = map[*pace]bool{}
+	clock.paces, clock.monitor = map[*pace]bool{}, findMonitor()
 	clock.real.due = map[*func()]time.Duration{}
 	clock.sockets.seen, clock.sockets.unpaced = map[string]Mark{}, map[string]Mark{}
 	clock.tick = time.AfterFunc(idleStep, tick) // the first timer also creates the poller
@@ -107,6 +108,8 @@ func tick() {
 		step = minStep // the kernel does not depend on our timers
 	case len(clock.paces) > 0: // the server may wait for a lock whose holder sleeps, so the clock must move
 		step = min(max(awaitNetwork(), minStep), maxStep)
+	default:
+		clock.monitor.await()
 	}
 	scheduleTick(step)
 }
