@@ -351,14 +351,17 @@ func TestOverridesAndIncludes(t *testing.T) {
 
 func TestCommandsThatAreNotReplaced(t *testing.T) {
 	for command, want := range map[string]string{
-		`kafka-topics --create --topic $$(cat name)`:              "cannot tell which topic",
-		`kafka-topics --create --topic t --partitions $$(nproc)`:  `cannot read the partitions`,
-		`kafka-topics --create --topic 'a b'`:                     "the name is not valid",
-		`kafka-topics --alter --topic t --partitions 3`:           "--alter and --delete are not run",
-		`kafka-acls --add --allow-principal User:a`:               "use -acl",
-		`echo hi | kafka-console-producer --topic t`:              "use -load",
-		`kafka-configs --alter --add-config password=hunter2`:     "read only for SCRAM users",
-		`curl -d @s.json http://r:8081/subjects/t-value/versions`: "use -schema",
+		`kafka-topics --create --topic $$(cat name)`:                                    "cannot tell which topic",
+		`kafka-topics --create --topic t --partitions $$(nproc)`:                        `cannot read the partitions`,
+		`kafka-topics --create --topic 'a b'`:                                           "the name is not valid",
+		`kafka-topics --alter --topic t --partitions 3`:                                 "--alter and --delete are not run",
+		`kafka-acls --add --allow-principal User:a`:                                     "use -acl",
+		`kafka-features.sh --bootstrap-server k:9092 upgrade --feature share.version=1`: "kafka-features is not run",
+		`kafka-delete-records --offset-json-file f`:                                     "kafka-delete-records is not run",
+		`kafka-cluster unregister --id 2`:                                               "kafka-cluster is not run",
+		`echo hi | kafka-console-producer --topic t`:                                    "use -load",
+		`kafka-configs --alter --add-config password=hunter2`:                           "read only for SCRAM users",
+		`curl -d @s.json http://r:8081/subjects/t-value/versions`:                       "use -schema",
 		`./run.sh`:                 "./run.sh is not mounted",
 		`bash /create-topics.sh`:   "/create-topics.sh is not mounted",
 		`/kafka-init.sh`:           "/kafka-init.sh is not mounted",
@@ -376,6 +379,14 @@ func TestCommandsThatAreNotReplaced(t *testing.T) {
 		require.NotContains(t, log, "hunter2")
 		require.Empty(t, plan.Clusters[0].Topics, command)
 		require.Equal(t, Service{"init", Left, "see the warnings"}, plan.Services[1], command)
+	}
+}
+
+func TestCommandsThatChangeNothingCauseNoWarning(t *testing.T) {
+	for _, command := range []string{"kafka-features describe", "kafka-features upgrade --dry-run --feature share.version=1", "kafka-cluster cluster-id"} {
+		_, log, err := load(t, Options{}, services(oneBroker, `init: {image: apache/kafka, command: [sh, -c, "`+command+`"]}`))
+		require.NoError(t, err)
+		require.NotContains(t, log, "is not run", command)
 	}
 }
 

@@ -63,6 +63,8 @@ func (s *service) readTool(c script.Call) bool {
 		if flags.has("add", "remove") {
 			s.skip("kafka-acls is not run; use -acl")
 		}
+	case "kafka-features":
+		s.readKafkaFeatures(c.Args)
 	case "kafka-console-producer", "kafka-avro-console-producer", "kafka-protobuf-console-producer",
 		"kafka-json-schema-console-producer", "kafka-producer-perf-test":
 		s.skip("%s is not run; use -load", c.Name)
@@ -90,11 +92,31 @@ func (s *service) readTool(c script.Call) bool {
 			s.readOtherProgram(c)
 			return false
 		}
-		if flags.has("execute", "create", "alter", "delete") {
+		if changesCluster(flags) {
 			s.skip("%s is not run", c.Name)
 		}
 	}
 	return true
+}
+
+// changesCluster reports whether the arguments of one of Kafka's other tools ask for a change. Some tools
+// take the action as an option, and some as a subcommand.
+func changesCluster(args arguments) bool {
+	isAction := func(word string) bool {
+		return slices.Contains([]string{"abort", "forceTerminateTransaction", "unregister", "add-controller", "remove-controller"}, word)
+	}
+	return args.has("execute", "create", "alter", "delete", "delete-offsets", "offset-json-file", "election-type") ||
+		slices.ContainsFunc(args.operands, isAction)
+}
+
+func (s *service) readKafkaFeatures(args []string) {
+	flags := parseArguments(args, "bootstrap-server", "bootstrap-controller", "command-config", "feature", "metadata", "release-version")
+	isChange := func(word string) bool {
+		return word == "upgrade" || word == "downgrade" || word == "disable" || strings.Contains(word, script.Unknown)
+	}
+	if slices.ContainsFunc(flags.operands, isChange) && !flags.has("dry-run") {
+		s.skip("kafka-features is not run, so the features keep the release's defaults; use -config or -kafka-version to enable a group protocol")
+	}
 }
 
 // readOtherProgram warns about a program that a Kafka image runs to set something up, or that is
