@@ -133,3 +133,18 @@ func TestSetConfigUnderAPolicyThatAllowsFewConfigs(t *testing.T) {
 	require.NoError(t, k.Topic("t").SetConfig("retention.ms", "6000"))
 	require.ErrorContains(t, k.Topic("t").SetConfig("retention.ms", "7000"), "POLICY_VIOLATION")
 }
+
+// DescribeGroups does not show which members have rejoined.
+func TestRebalanceBlamesNoMember(t *testing.T) {
+	remote, k := faulty(t, fk.Topic("t", 2))
+	silent := remote.Join("g", fk.Member{ClientID: "silent", Topics: []string{"t"}})
+	k.Group("g").AwaitBalanced(t)
+	require.NoError(t, silent.FallSilent())
+	remote.Join("g", fk.Member{ClientID: "waiting", Topics: []string{"t"}})
+	assertion := func(k *fk.Cluster) string {
+		return outcome(t, func(tb testing.TB) { k.Group("g").RequireOwner(tb, "t", 1, "waiting") })
+	}
+	require.Regexp(t, "silent: .*has not rejoined", assertion(remote))
+	require.Contains(t, assertion(k), "a real cluster does not show for which of them the rebalance waits")
+	require.NotContains(t, assertion(k), "has not rejoined")
+}

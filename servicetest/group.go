@@ -116,7 +116,7 @@ func (b *testbed) awaitMembers(firstEpoch int32, names []string) int32 {
 // blockerOf names the instance for which a rebalance is waiting, or returns "".
 func blockerOf(s fakekafka.GroupState) string {
 	for _, m := range s.Members {
-		if s.State == groupstate.PreparingRebalance && m.ParkedIn == "" {
+		if s.State == groupstate.PreparingRebalance && groupstate.ShowsJoins(s) && m.ParkedIn == "" {
 			return fmt.Sprintf("the rebalance waits for instance %q to rejoin", display.Bounded(m.ClientID))
 		}
 	}

@@ -21,6 +21,9 @@ const MaxMembers = 40
 func Summary(s groups.State) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %s protocol, epoch %d, %s%s", s.State, s.Protocol, s.Epoch, textfmt.Count(len(s.Members), "member"), Held(s))
+	if s.State == groupstate.PreparingRebalance && !groupstate.ShowsJoins(s) {
+		b.WriteString("; a real cluster does not show for which of them the rebalance waits")
+	}
 	listed := s.Members
 	if len(listed) > MaxMembers {
 		listed = slices.Clone(listed)
@@ -86,6 +89,7 @@ func Waiting(s groups.State, m groups.MemberState) string {
 	switch {
 	case m.ParkedIn != "":
 		return ", waits in " + m.ParkedIn
+	case !groupstate.ShowsJoins(s):
 	case s.State == groupstate.PreparingRebalance:
 		return ", has not rejoined: the others are waiting for it"
 	case s.State == groupstate.CompletingRebalance && m.ID == s.Leader:

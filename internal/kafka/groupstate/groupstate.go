@@ -49,8 +49,26 @@ func Unsettled(m model.MemberState) bool {
 	return m.Protocol == Consumer && !SamePartitions(m.Target, m.Owned)
 }
 
+// ShowsJoins reports whether a snapshot shows which members have joined or synced. That of a real cluster
+// does not, because DescribeGroups has no state for a member.
+func ShowsJoins(s model.State) bool { return len(s.Members) == 0 || s.Members[0].State != "" }
+
 // SamePartitions compares two sets. A topic without partitions counts as absent.
 func SamePartitions(a, b map[string][]int32) bool { return within(a, b) && within(b, a) }
+
+// Without returns the partitions of a that are not in b.
+func Without(a, b map[string][]int32) map[string][]int32 {
+	rest := map[string][]int32{}
+	for topic, partitions := range a {
+		excluded := sorted.Copy(b[topic])
+		for _, p := range partitions {
+			if _, ok := slices.BinarySearch(excluded, p); !ok {
+				rest[topic] = append(rest[topic], p)
+			}
+		}
+	}
+	return rest
+}
 
 func within(a, b map[string][]int32) bool {
 	for topic, partitions := range a {
