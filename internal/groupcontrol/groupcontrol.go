@@ -12,7 +12,17 @@ import (
 )
 
 // Store holds the controls of each group ID. The group need not exist. The zero value is empty.
-type Store struct{ byGroup map[string]Controls }
+type Store struct {
+	byGroup           map[string]Controls
+	exactCommitEpochs bool
+}
+
+// RequireExactCommitEpochs selects the rule of releases before Kafka 4.3, which lack KIP-1251. It is
+// here because a field of groups.Config would be public API.
+func RequireExactCommitEpochs(s *Store) { s.exactCommitEpochs = true }
+
+// HasExactCommitEpochs reports whether a consumer group rejects each commit with an earlier member epoch.
+func HasExactCommitEpochs(s *Store) bool { return s.exactCommitEpochs }
 
 // Controls holds the active controls of one group.
 type Controls struct {
@@ -24,6 +34,9 @@ type Controls struct {
 	Lockstep  bool
 	// LeaveTogether defers the leaves of a stopping process.
 	LeaveTogether bool
+	// AlignsSessions makes Shard.Touch renew the session of a static member that has left temporarily.
+	// FastForward sets it while it gives silent members one deadline.
+	AlignsSessions bool
 }
 
 // Expectation is a call of ExpectMembers that has not been met.
@@ -45,7 +58,8 @@ func Of(s *Store, group string) Controls { return s.byGroup[group] }
 func Update(s *Store, group string, change func(*Controls)) {
 	c := s.byGroup[group]
 	change(&c)
-	if isEmpty := len(c.Holds)+len(c.Fenced)+len(c.Rejoining)+c.Expect.N == 0 && !c.Lockstep && !c.LeaveTogether; isEmpty {
+	hasSwitch := c.Lockstep || c.LeaveTogether || c.AlignsSessions
+	if len(c.Holds)+len(c.Fenced)+len(c.Rejoining)+c.Expect.N == 0 && !hasSwitch {
 		delete(s.byGroup, group)
 		return
 	}

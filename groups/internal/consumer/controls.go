@@ -37,9 +37,10 @@ func (g *Group) Rebalance(cause string) error {
 	return control.WriteFailed(g.id, tx.CommitOwn())
 }
 
-// Touch renews the session of a member, unless it has left temporarily.
+// Touch renews the session of a member. One that has left temporarily sends no heartbeats, so its session
+// moves only to expire with others.
 func (g *Group) Touch(memberID string) {
-	if m := g.members[memberID]; m != nil && m.Epoch != membership.StaticLeaveEpoch {
+	if m := g.members[memberID]; m != nil && (m.Epoch != membership.StaticLeaveEpoch || g.controls.AlignsSessions(g.id)) {
 		g.renewSession(m)
 	}
 }

@@ -25,13 +25,19 @@ func (g *Group) ValidateCommit(c directory.Commit) int16 {
 		return errcode.UnknownMemberID
 	case c.Epoch == m.Epoch: // Kafka does not check whether the member owns the partitions
 		return errcode.None
-	case c.Epoch < m.Epoch && g.ownedSince(m, c):
+	case c.Epoch < m.Epoch && g.acceptsEarlierEpoch(m, c) && g.ownedSince(m, c):
 		return errcode.None
 	case c.Transactional && !c.HasEpochErrors():
 		return errcode.IllegalGeneration
 	default:
 		return m.staleEpochCode()
 	}
+}
+
+// acceptsEarlierEpoch reports whether KIP-1251 applies to a commit. Kafka has it since 4.3.
+func (g *Group) acceptsEarlierEpoch(m *member, c directory.Commit) bool {
+	// A producer has its own connection, which shows nothing about the member's.
+	return !g.controls.HasExactCommitEpochs() || (!c.Transactional && g.missedEpochByShortcut(m, c.Client))
 }
 
 // ownedSince reports whether the member has owned every partition of a commit since the commit's

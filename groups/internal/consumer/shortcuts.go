@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
+	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -48,6 +49,12 @@ func (g *Group) respond(r *request, m *member, withAssignment bool) {
 	r.respond(m, withAssignment)
 }
 
+// missedEpochByShortcut reports whether a short interval has made a member abandon the response that had
+// its new epoch. With Kafka's interval, it would have committed with that epoch.
+func (g *Group) missedEpochByShortcut(m *member, c model.Client) bool {
+	return g.shortcuts.ResendLostAssignment && m.client.AssignmentLost(c)
+}
+
 // assignmentInterval returns the minimum time between two targets.
 func (g *Group) assignmentInterval() time.Duration {
 	d, isSet := g.configuredAssignmentInterval()
@@ -55,6 +62,17 @@ func (g *Group) assignmentInterval() time.Duration {
 		return g.pace.AssignmentInterval(d)
 	}
 	return d
+}
+
+// admissionSkipsInterval reports whether lockstep is admitting clients that get their target at once. A
+// classic one would otherwise have to join again, depending on the age of the last target.
+func (g *Group) admissionSkipsInterval() bool {
+	if !g.controls.InLockstep(g.id) {
+		return false
+	}
+	_, isSet := g.configuredAssignmentInterval()
+	isAdmitting, _ := g.controls.Expecting(g.id)
+	return isAdmitting && !isSet
 }
 
 // pausesResolution reports whether the last resolution is too recent for another.

@@ -28,7 +28,7 @@ func (g *Group) maybeAssign(tx *Tx, homogeneous bool, v vote) *effects.Error {
 // nextAssignmentAt returns the earliest time for the next target.
 func (g *Group) nextAssignmentAt() time.Time {
 	interval := g.assignmentInterval()
-	if g.assignedAt == 0 || interval == 0 {
+	if g.assignedAt == 0 || interval == 0 || g.admissionSkipsInterval() {
 		return time.Time{}
 	}
 	return time.UnixMilli(g.assignedAt).Add(interval)

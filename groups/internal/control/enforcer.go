@@ -40,6 +40,14 @@ func NewEnforcer(ctx *effects.Context, groups *directory.Directory, store *group
 // the shortcuts say.
 func (e *Enforcer) InLockstep(group string) bool { return groupcontrol.Of(e.store, group).Lockstep }
 
+// AlignsSessions is groupcontrol.Controls.AlignsSessions.
+func (e *Enforcer) AlignsSessions(group string) bool {
+	return groupcontrol.Of(e.store, group).AlignsSessions
+}
+
+// HasExactCommitEpochs is groupcontrol.HasExactCommitEpochs.
+func (e *Enforcer) HasExactCommitEpochs() bool { return groupcontrol.HasExactCommitEpochs(e.store) }
+
 // Save returns a copy of the holds and of the expectations that still wait.
 func (e *Enforcer) Save() (saved groupcontrol.Store) {
 	copyControls(&saved, e.store)
