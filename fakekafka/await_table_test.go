@@ -63,6 +63,12 @@ var waitRows = []waitRow{
 			func(ctx context.Context) error { return fx.g.Owned(ctx, "o", 0, "a") }, fx.join,
 		}
 	}},
+	{"Group.AwaitBalanced", "Group.Balanced", "", "fakekafka: group g: wanted partitions spread evenly; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
+		return waitForms{
+			func(tb testing.TB) { fx.g.AwaitBalanced(tb, "o") },
+			func(ctx context.Context) error { return fx.g.Balanced(ctx, "o") }, fx.join,
+		}
+	}},
 	{"Group.AwaitFetching", "Group.Fetching", "", "fakekafka: group g: wanted every partition to be fetched; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		fx.join()
 		return waitForms{fx.g.AwaitFetching, fx.g.Fetching, func() { fx.a.Do(fetchFrom(0, 0, -1, "o", 0)) }}

@@ -54,7 +54,9 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 //
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
 // responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
-// In a synctest bubble, all goroutines run until they block before each step.
+// If a static member is silent in a classic group or in lockstep, the live members finish their part
+// of a rebalance before each of the group's timers. In a synctest bubble, all goroutines run until
+// they block before each step.
 //
 // A transaction that begins during the call is not aged by it. Open transactions whose timeout it
 // would reach get one second of wall-clock time in all to end, unless their client is paused, held

@@ -136,6 +136,7 @@
 //	Group              AwaitStable         Stable
 //	Group              AwaitAssignment     Assigned
 //	Group              AwaitOwner          Owned
+//	Group              AwaitBalanced       Balanced
 //	Group              AwaitFetching       Fetching
 //	Group              AwaitCommitted      CommittedAt
 //	Group              AwaitLag            LagAtMost

@@ -197,7 +197,8 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 // assignment. That includes partitions that have been added to a subscribed topic, and the effects
 // of calls such as [MemberHandle.Fence] on members that are not paused. With n = 0 it waits
 // until the group is empty or does not exist. If the client of a static member is gone, a starting
-// process has as much time to replace it as in [Group.AwaitLag].
+// process has as much time to replace it as in [Group.AwaitLag]. After a restart, that applies to each
+// static member of the process.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members. It does not
 // return while a client waits that was never admitted, unless [Group.Admit] has left it out.

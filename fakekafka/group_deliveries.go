@@ -33,7 +33,7 @@ func (g *Group) Skipped() []string {
 	return append(texts, g.limitFindings()...)
 }
 
-// RequireNothingSkipped fails the test if [Group.Skipped] is not empty or the group never existed.
+// RequireNothingSkipped fails the test if [Group.Skipped] is not empty or no client has used the group.
 // If the owner has just been sent the missing records, it first waits for the owner's next fetch.
 // Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
@@ -88,8 +88,8 @@ func (g *Group) UnsafeCommits() []string {
 	})
 }
 
-// RequireSafeCommits fails the test if [Group.UnsafeCommits] is not empty or the group never
-// existed.
+// RequireSafeCommits fails the test if [Group.UnsafeCommits] is not empty or no client has used
+// the group.
 func (g *Group) RequireSafeCommits(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -107,18 +107,21 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	return result
 }
 
-// checkKnown returns an error for a group that never existed, so that a misspelled name cannot pass.
+// checkKnown returns an error for a group that no client has used, so that a misspelled name cannot pass.
 func (g *Group) checkKnown() error {
-	var known, share bool
+	var known, used, share bool
 	g.k.core.Backend.Look(func() {
-		_, known = g.k.embedded().Groups.Ledger().Group(g.id)
-		share = g.checkShare() == nil
+		lg, exists := g.k.embedded().Groups.Ledger().Group(g.id)
+		known, used, share = exists, lg.IsUsed(), g.checkShare() == nil
 	})
 	if share {
 		return g.wrapError(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets"))
 	}
 	if !known {
 		return g.explainMembers(errors.New("wanted a group to check; got: no such group"), 1)
+	}
+	if !used {
+		return g.explainMembers(errors.New("wanted a group to check; got: no client has used it, and only the test has set its offsets"), 1)
 	}
 	return nil
 }

@@ -26,8 +26,8 @@ func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 
 // RequireHandled fails the test if the group has committed past a record that [Group.MarkHandled]
 // had not reported by then. A transactional commit counts when its transaction commits. For a share
-// group it checks the accepted records. It also fails if the group never existed, or if MarkHandled
-// named a partition that did not exist.
+// group it checks the accepted records. It also fails if no client has used the group, or if
+// MarkHandled named a partition that did not exist.
 //
 // Transaction markers, records that were aborted, compacted or deleted before the commit, and
 // records before the group's start position need no report. Commits from outside the group, such as

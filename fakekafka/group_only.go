@@ -13,7 +13,7 @@ import (
 // topics. Use it if the application subscribes to a topic that it never reads, such as a changelog.
 // It does not change g, and it replaces a limit that g has. The limit applies to
 //   - Lag, LagByPartition, LagAtMost, AwaitLag and RequireLag,
-//   - Fetching and AwaitFetching, which still wait until the whole group is stable,
+//   - Fetching, AwaitFetching, Balanced and AwaitBalanced, which still wait until the whole group is stable,
 //   - Skipped, RequireNothingSkipped, UnsafeCommits and RequireSafeCommits,
 //   - RequireHandled and RequireHandledOnce, and
 //   - ArchivedRecords and RequireNothingArchived.

@@ -77,7 +77,9 @@ func (g *Group) Interruptions() []Interruption {
 }
 
 // DoubleOwners describes each time a partition was assigned to a member while another member still
-// owned it. A member owns a partition until it gives it up, leaves or is removed.
+// owned it. A member owns a partition until it gives it up, leaves or is removed. A static member
+// whose client has stopped is no second owner. In a cooperative rebalance, the leader's assignment counts,
+// even if the owner releases the partition before the other member has received that assignment.
 func (g *Group) DoubleOwners() []string {
 	return unlessGuests(g, func() []string {
 		var all []string
@@ -88,8 +90,8 @@ func (g *Group) DoubleOwners() []string {
 	})
 }
 
-// RequireNoDoubleOwner fails the test if [Group.DoubleOwners] is not empty or the group never
-// existed.
+// RequireNoDoubleOwner fails the test if [Group.DoubleOwners] is not empty or no client has used
+// the group.
 func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)

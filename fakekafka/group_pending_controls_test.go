@@ -132,3 +132,20 @@ func TestSilentMembersExpireTogether(t *testing.T) {
 		})
 	}
 }
+
+// Under KIP-848, librdkafka repeats a heartbeat that has got FENCED_INSTANCE_ID.
+func TestFencedStaticMemberThatContinuesStaysAlive(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		m := &manualMember{raw: dialRaw(t, k, "a"), protocol: "consumer", id: "a"}
+		m.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
+		join := m.heartbeat(nil).(*kmsg.ConsumerGroupHeartbeatRequest)
+		join.InstanceID = new("a")
+		m.epoch = m.Do(join).(*kmsg.ConsumerGroupHeartbeatResponse).MemberEpoch
+		g.Member("a").Fence()
+		require.EqualValues(t, fk.FencedInstanceID, m.Do(m.heartbeat(nil)).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
+		m.sendHeartbeat(nil)
+		k.FastForward(time.Minute)
+		g.AwaitStable(t, 1)
+	}, fk.Topic("o", 1))
+}

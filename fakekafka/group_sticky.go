@@ -35,8 +35,10 @@ func (g *Group) Moved() []Moved {
 }
 
 // RequireSticky fails the test if [Group.Moved] lists more partitions than had to move to spread
-// them as evenly as the members' subscriptions allow, or if the group never existed. If the group
-// changed again before it had settled, the moves that each change needed are added up.
+// them as evenly as the members' subscriptions allow, or if no client has used the group. If the
+// group changed again before it had settled, the moves that each change needed are added up.
+//
+// It judges the present moment, so wait for the end of the rebalance first.
 func (g *Group) RequireSticky(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)

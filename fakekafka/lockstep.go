@@ -25,7 +25,7 @@ import (
 // [Group.ExpectMembers] admit waiting clients once the group has settled and enough of them wait to
 // reach the given size. They enter in order of client ID and share one assignment. If more wait than
 // fit, new clients precede those that were removed; see [Group.Admit]. A static member's replacement
-// does not wait. A leave or a removal starts a rebalance at once, so wait for the group after each.
+// needs no admission. A leave or a removal starts a rebalance at once, so wait for the group after each.
 // [Group.LeaveTogether] makes one step of the leaves of an instance.
 //
 // Lockstep lasts until the test ends, a failed wait or assertion on a group stops the test, or

@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -85,6 +86,30 @@ func TestDeferredLeaveChangesNoResponse(t *testing.T) {
 			}
 			require.Equal(t, responses(false), responses(true))
 		})
+	}
+}
+
+// kafka-go can join again while it closes. Only the leader's join starts a rebalance.
+func TestFollowerThatJoinsAgainKeepsLeavesTogether(t *testing.T) {
+	t.Parallel()
+	for _, joinsFirst := range []bool{true, false} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			g := k.Group("g")
+			g.LeaveTogether()
+			leader, follower, exit := stoppingPair(t, k, "classic")
+			defer exit()
+			require.Equal(t, leader.id, g.State().Leader)
+			requests := []func(){func() { follower.Do(follower.join(follower.id)) }, func() { leader.Do(leader.leave()) }}
+			if !joinsFirst {
+				slices.Reverse(requests)
+			}
+			for _, send := range requests {
+				send()
+			}
+			require.Empty(t, clientsOf(g, groups.EventLeft))
+			follower.Do(follower.leave())
+			require.Len(t, clientsOf(g, groups.EventLeft), 2)
+		}, fk.Topic("o", 2))
 	}
 }
 

@@ -153,6 +153,7 @@ func TestGroups(t *testing.T) {
 			g.AwaitStable(t, 2)
 			require.Len(t, g.Assignment()["second"][name], 1)
 			g.RequireBalanced(t)
+			g.AwaitBalanced(t, name)
 		})
 	}
 }

@@ -4,6 +4,7 @@ package controls
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -37,17 +38,36 @@ func memberOf(group string, protocol kgo.Opt) []kgo.Opt {
 
 // poll starts an instance that polls a client.
 func poll(k *fk.Cluster, name string, opts ...kgo.Opt) *fk.App {
-	return k.Go(name, func(ctx context.Context, p *fk.Process) error {
-		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(p.Addrs()...), kgo.Dialer(p.DialContext)}, opts...)...)
-		if err != nil {
-			return err
+	return k.Go(name, func(ctx context.Context, p *fk.Process) error { return pollUntilDone(ctx, p, opts) })
+}
+
+// pollAll starts an instance with several clients, which start one gap apart.
+func pollAll(k *fk.Cluster, name string, gap time.Duration, clients ...[]kgo.Opt) *fk.App {
+	return k.Go(name, func(ctx context.Context, p *fk.Process) (err error) {
+		ended := make(chan error)
+		for i, opts := range clients {
+			go func() {
+				time.Sleep(time.Duration(i) * gap)
+				ended <- pollUntilDone(ctx, p, opts)
+			}()
 		}
-		defer cl.Close()
-		for ctx.Err() == nil {
-			cl.PollFetches(ctx)
+		for range clients {
+			err = errors.Join(err, <-ended)
 		}
-		return nil
+		return err
 	})
+}
+
+func pollUntilDone(ctx context.Context, p *fk.Process, opts []kgo.Opt) error {
+	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(p.Addrs()...), kgo.Dialer(p.DialContext)}, opts...)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for ctx.Err() == nil {
+		cl.PollFetches(ctx)
+	}
+	return nil
 }
 
 func countEvents(g *fk.Group, kind groups.EventKind) (n int) {

@@ -41,7 +41,7 @@ var noControls = map[string]string{
 		Scope StartedAt TLSDialer Timeline Topic Topics Transaction User WriteTLSFiles`,
 	"FaultRule":     "After Broker Count Counted Err Forced From Group Optional Partition Times Topic When",
 	"FetchSessions": "List Reopened Stats",
-	"Group": `ArchivedRecords Assigned Assignment Committed CommittedAt Coordinator DeliveredAs Delivery DeliveryCountAtLeast
+	"Group": `ArchivedRecords Assigned Assignment Balanced Committed CommittedAt Coordinator DeliveredAs Delivery DeliveryCountAtLeast
 		DoubleOwners Fetching History ID Interruptions Lag LagAtMost LagByPartition MarkHandled Member Moved Only Owned Owner
 		Skipped Stable State Timeline UnsafeCommits`,
 	"Hold":         "Err Name Reached",

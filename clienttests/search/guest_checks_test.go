@@ -50,6 +50,8 @@ func groupChecks(t testing.TB, g *fakekafka.Group) map[string]func() {
 			require.Equal(t, "worker", owner)
 		}),
 
+		"Balanced":             func() { require.NoError(t, g.Balanced(t.Context())) },
+		"AwaitBalanced":        func() { g.AwaitBalanced(t, "in") },
 		"RequireBalanced":      func() { g.RequireBalanced(t) },
 		"RequireSticky":        func() { g.RequireSticky(t) },
 		"Moved":                func() { require.Empty(t, g.Moved()) },

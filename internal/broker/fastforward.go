@@ -59,7 +59,12 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		}
 		c.Scripts.AwaitIdle()
 		quiesce()
-		if blocked != nil {
+		switch {
+		case blocked == nil:
+		case blocked.isLiveWork:
+			c.skipper.AwaitLiveWork(blocked.timer.Group, blocked.limit)
+			quiesce()
+		default:
 			err := c.skipper.AwaitClients(blocked.timer, blocked.limit, blocked.required)
 			if err != nil && blocked.required {
 				c.Loop.Do(c.Txns.CancelSkip)
@@ -85,6 +90,20 @@ type clientWait struct {
 	timer    groups.Timer
 	limit    time.Duration
 	required bool // the skip would pass the timer, so it fails unless the clients respond
+	// isLiveWork means that the wait is for all live members of the timer's group; see HasLiveWork.
+	isLiveWork bool
+}
+
+// planLiveWork returns the wait for the live members of a timer's group, or nil.
+func (c *Cluster) planLiveWork(t groups.Timer, target time.Time, limit time.Duration) *clientWait {
+	left := target.Sub(c.Clock.Now())
+	if !c.Clock.Manual() { // the wait is part of the skip
+		limit = min(limit, left)
+	}
+	if left <= 0 || !c.skipper.HasLiveWork(t.Group) {
+		return nil
+	}
+	return &clientWait{timer: t, limit: limit, isLiveWork: true}
 }
 
 // planWait returns the wait for a timer's clients, and the broker's time at which it must begin. It
@@ -93,9 +112,9 @@ func (c *Cluster) planWait(t groups.Timer, target time.Time, limit time.Duration
 	left := t.Deadline.Sub(target)
 	switch {
 	case left <= 0 && c.Clock.Manual():
-		return &clientWait{t, limit, true}, t.Deadline.Add(-1)
+		return &clientWait{timer: t, limit: limit, required: true}, t.Deadline.Add(-1)
 	case left <= 0: // the clock keeps running during the wait
-		return &clientWait{t, limit, true}, t.Deadline.Add(-2*limit - stallMargin)
+		return &clientWait{timer: t, limit: limit, required: true}, t.Deadline.Add(-2*limit - stallMargin)
 	case c.Clock.Manual():
 		return nil, begin
 	}
@@ -104,7 +123,7 @@ func (c *Cluster) planWait(t groups.Timer, target time.Time, limit time.Duration
 	if wait <= 0 {
 		return nil, begin
 	}
-	return &clientWait{t, wait, false}, target.Add(-wait)
+	return &clientWait{timer: t, limit: wait}, target.Add(-wait)
 }
 
 // forwardOnce moves the clock to the next deadline or to target, whichever is earlier, and fires
@@ -114,6 +133,9 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	next, fire, ok := c.skipper.NextEffectiveTimer()
 	at := target
 	if ok && next.Deadline.Before(at) {
+		if w := c.planLiveWork(next, target, limit); w != nil {
+			return false, w
+		}
 		at = next.Deadline
 	}
 	if t := c.Tasks.NextTaskWithWork(at); t != nil && t.At.Before(at) {
@@ -135,12 +157,18 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	}
 	c.skipTo(at)
 	now := c.Clock.Now()
-	if ok && !next.Deadline.After(now) {
+	fires := ok && !next.Deadline.After(now)
+	if fires {
 		fire(now)
 	} else {
 		c.tick(now)
 	}
 	c.Loop.FinishTurn(now)
+	if fires {
+		if w := c.planLiveWork(next, target, limit); w != nil {
+			return false, w
+		}
+	}
 	// More timers may be due at the target itself.
 	return !at.Before(target) && !c.Loop.Due(now), nil
 }

@@ -1,12 +1,12 @@
 package coordinator
 
 import (
-	"math/rand/v2"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/kafka/response"
 )
 
 // This file carries out the decisions of package members about joins and leaves. All functions run on the loop.
@@ -41,33 +41,6 @@ func (co *Groups) applyDueLeaves(now time.Time) {
 	}
 }
 
-// idSource is the source of a shard's random member IDs. The IDs of one process's members differ only in
-// the random part. A classic group's leader sorts the members by ID, and Java's sticky assignors also
-// depend on the IDs' hashes. So in lockstep that part is the same in every run, and begins with a rank
-// that follows the order of admission.
-type idSource struct {
-	rand.PCG
-	next []uint64 // the halves of the next ID, if it is not random
-}
-
-func (s *idSource) Uint64() uint64 {
-	n := s.PCG.Uint64() // drawn in any case, so that a seed gives the other clients the same IDs
-	if len(s.next) > 0 {
-		n, s.next = s.next[0], s.next[1:]
-	}
-	return n
-}
-
-// fixNextID chooses the ID of the next member of a process. The ranks start over with each lockstep,
-// so the generation keeps the ID from being that of an earlier member, as one from a data directory.
-func (co *Groups) fixNextID(sh *shard, group string) {
-	co.lockstep[group].entries++
-	rank := uint64(co.lockstep[group].entries)
-	s, _ := sh.State(group)
-	rest := rand.NewPCG(rank, uint64(s.Epoch))
-	sh.seed.next = []uint64{rank<<32 | rest.Uint64()>>32, rest.Uint64()}
-}
-
 // carryOut applies the effects of a call of a members.Group. A group whose shard is nil has none.
 func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 	for _, e := range effects {
@@ -75,13 +48,13 @@ func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 		delete(co.keptOut, e.Ticket) // which is all that Drop needs
 		switch e.Kind {
 		case members.Dispatch:
-			if join, ok := w.Body.(*kmsg.JoinGroupRequest); ok && join.MemberID == "" && w.Sender.Process != nil {
-				co.fixNextID(sh, group)
-			}
 			co.dispatch(sh, group, w)
-			sh.seed.next = nil // a rejected join has drawn no ID
 		case members.Reject:
-			w.reject(e.Code)
+			if join, ok := w.Body.(*kmsg.JoinGroupRequest); ok && e.Member != "" {
+				w.respond(response.JoinError(join, e.Member, int16(e.Code)))
+			} else {
+				w.reject(e.Code)
+			}
 		case members.Record:
 			e.Event.At = now
 			co.Journal.Add(e.Event)

@@ -78,7 +78,10 @@ type process struct {
 
 func processOf(owner *transport.Owner) process { return process{owner, owner.Restarts.Load()} }
 
-func (p process) Name() string { return p.owner.Name }
+func (p process) Name() string     { return p.owner.Name }
+func (p process) FullName() string { return p.owner.FullName }
+
+func (p process) IsReplaced() bool { return p.owner.IsReplacedSince(p.restarts) }
 
 func (p process) Stop() members.Stop {
 	switch {

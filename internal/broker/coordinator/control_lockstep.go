@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/broker/members"
-	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
@@ -18,33 +16,17 @@ import (
 type LockstepTest interface {
 	// Unattended is called for each members.Unattended.
 	Unattended()
-	// RunningWait is as in members.Test.
+	// RunningWait is as in members.Env.
 	RunningWait() (began time.Time, limit time.Duration)
 }
 
 // lockstep is the coordinator's state of a group in lockstep.
 type lockstep struct {
-	test    LockstepTest
-	entries uint32 // how many clients of processes it has admitted; see idSource
+	test LockstepTest
+	// These fields count the IDs that fixNextID has chosen.
+	entries      uint32
+	replacements map[string]uint64 // by instance ID
 }
-
-// testEnv implements members.Test.
-type testEnv struct{ co *Groups }
-
-func (e testEnv) Starting(group string) (all []members.Process) {
-	for _, owner := range e.co.starting(group) {
-		all = append(all, processOf(owner))
-	}
-	return all
-}
-
-func (e testEnv) RunningWait(group string) (began time.Time, limit time.Duration) {
-	return e.co.lockstep[group].test.RunningWait()
-}
-
-// FindStarting sets the function that returns the processes that may be about to join a group for the
-// first time. It must be called before the loop runs.
-func (co *Groups) FindStarting(find func(group string) []*transport.Owner) { co.starting = find }
 
 // ExpectMembers makes a group's next assignment wait for n members. It waits at most limit, in real
 // time, from the first member's arrival. In lockstep, it admits members once, and has no limit.
@@ -108,7 +90,7 @@ func (c *Controls) Lockstep(group string, reactionLimit time.Duration, test Lock
 			return err
 		}
 		if c.co.lockstep[group] == nil {
-			c.co.lockstep[group] = &lockstep{test: test}
+			c.co.lockstep[group] = &lockstep{test: test, replacements: map[string]uint64{}}
 		}
 		if takesOver := c.co.clients.Group(group).BeginLockstep(sh, reactionLimit); takesOver {
 			c.co.apply(now, sh, sh.ExpectMembers(now, group, 0, 0))

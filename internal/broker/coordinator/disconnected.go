@@ -127,6 +127,10 @@ func (co *Groups) noticedAt(s groups.State, d Disconnected) time.Time {
 // reconnecting.
 func (co *Groups) isCutOff(sh *shard, c *connClient) bool {
 	coordinatorChanged := c.lastTicket <= sh.loadedAfter
-	hadFaultSince := !co.pauser.LastFault(c.ID).Before(c.lastRequest)
-	return c.conn.WasCutOff() || c.Link().Paused || coordinatorChanged || hadFaultSince
+	return c.conn.WasCutOff() || c.Link().Paused || coordinatorChanged || co.hadFaultSinceRequest(c)
+}
+
+// hadFaultSinceRequest reports whether a rule or a pause has acted on a client since it last reached a shard.
+func (co *Groups) hadFaultSinceRequest(c *connClient) bool {
+	return !co.pauser.LastFault(c.ID).Before(c.lastRequest)
 }

@@ -117,7 +117,11 @@ func (co *Groups) dispatch(sh *shard, group string, w *waitingRequest) {
 	if req, ok := w.Body.(*kmsg.TxnOffsetCommitRequest); ok {
 		cmd.Verify = func() int16 { return int16(co.txns.verifyOffsets(req)) }
 	}
-	co.applyFor(&w.Request, now, sh, sh.Handle(now, cmd))
+	co.fixNextID(sh, group, w)
+	effects := sh.Handle(now, cmd)
+	sh.seed.unfix() // a rejected join has drawn no ID
+	co.applyFor(&w.Request, now, sh, effects)
+	recordUse(co.ledger, group, w.Body)
 	if awaitsUpdate := w.deliver == nil && !w.likelyWaits; awaitsUpdate && sh.waiting[w.Ticket] == w {
 		w.updates <- requestUpdate{parked: true}
 	}
@@ -148,6 +152,7 @@ func (co *Groups) ask(r *transport.Request, group string, req kmsg.Request) kmsg
 	if sh == nil {
 		return co.respondWithoutShard(groups.Command{Client: groupClient(r), Request: req}, wire.NotCoordinator)
 	}
+	recordUse(co.ledger, group, req)
 	return co.askShard(r, sh, req)
 }
 

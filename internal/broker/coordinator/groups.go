@@ -44,19 +44,19 @@ type Groups struct {
 	dirty            map[int32]struct{} // shards that handled something in this turn
 
 	// These outlive the shards.
-	ledger   *ledger.Ledger
-	controls groupcontrol.Store
-	clients  *members.Table
-	numbers  memberNumbers
-	replaced map[string][]replacedMember       // by group
-	absences []Absence                         // those that have ended, oldest first
-	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
-	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
-	wakesAt  time.Time
-	lockstep map[string]*lockstep                  // by group
-	hidden   map[string]*hiddenMembers             // by group
-	starting func(group string) []*transport.Owner // see FindStarting
-	stopping map[*transport.Owner]time.Time        // since when, in wall-clock time
+	ledger    *ledger.Ledger
+	controls  groupcontrol.Store
+	clients   *members.Table
+	numbers   memberNumbers
+	replaced  map[string][]replacedMember       // by group
+	absences  []Absence                         // those that have ended, oldest first
+	keptOut   map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
+	wake      *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
+	wakesAt   time.Time
+	lockstep  map[string]*lockstep      // by group
+	hidden    map[string]*hiddenMembers // by group
+	processes Processes
+	stopping  map[*transport.Owner]time.Time // since when, in wall-clock time
 }
 
 // shard is a group shard and the requests that wait in it.
@@ -78,10 +78,13 @@ func (sh *shard) Writable() bool { return !sh.log.UnderMinISR() }
 
 func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{Deps: d, options: o, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, rebalancing: map[string]bool{}}
-	co.clients, co.keptOut = members.NewTable(&co.controls, testEnv{co}), map[groups.Ticket]*waitingRequest{}
+	co.clients, co.keptOut = members.NewTable(&co.controls, membersEnv{co}), map[groups.Ticket]*waitingRequest{}
 	co.stopping, co.replaced = map[*transport.Owner]time.Time{}, map[string][]replacedMember{}
 	co.ledger = ledger.New(ledgerEnv{co})
 	co.ledger.Audience, co.clients.Audience, co.lockstep = co.Audience, co.Audience, map[string]*lockstep{}
+	if o.Release.Before(4, 3) {
+		groupcontrol.RequireExactCommitEpochs(&co.controls)
+	}
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
 	return co
@@ -294,10 +297,11 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		ev, isRejection := journal.Rejection(w.Body, r.Response)
 		if isRejection {
 			ev.At, ev.ClientID = now, w.client.ID
+			ev.MalformedSubscription, ev.Traits = hasMalformedSubscription(w.Body), w.Traits
 			rejected = append(rejected, ev.Event)
 			co.Journal.Unresolved.Add(ev)
 		}
-		if group, member, _ := wire.MemberOf(w.Body); member != "" {
+		if group, member, _ := wire.MemberOf(w.Body); member != "" || wire.Key(w.Body.Key()) == wire.JoinGroup {
 			co.clients.Group(group).Responded(time.Now(), &w.Request, r.Response, isRejection)
 		}
 		recordResponse(co.ledger, w.Body, r.Response, now)

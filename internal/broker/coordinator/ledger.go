@@ -32,13 +32,24 @@ func recordEvent(l *ledger.Ledger, e *groups.Event, req *members.Request) {
 	_, from.Classic = req.Body.(*kmsg.JoinGroupRequest)
 	if c := connected(req.Sender); c != nil {
 		origin := c.origin()
-		origin.Traits = req.Traits
+		origin.Traits, origin.MalformedSubscription = req.Traits, hasMalformedSubscription(req.Body)
 		from.Origin = origin
 	}
 	l.Apply(e, from)
 	if g := l.Ownership(e.Group); g != nil && e.Kind != groups.EventRejoined {
 		recordSubscription(g, e.Member, req.Body)
 	}
+}
+
+// hasMalformedSubscription reports whether a consumer's JoinGroup request has a subscription that Kafka
+// cannot decode.
+func hasMalformedSubscription(req kmsg.Request) bool {
+	join, ok := req.(*kmsg.JoinGroupRequest)
+	if !ok || join.ProtocolType != "consumer" || len(join.Protocols) == 0 {
+		return false
+	}
+	_, err := assignors.DecodeSubscription(join.Protocols[0].Metadata)
+	return err != nil
 }
 
 func (c *connClient) origin() *ledger.Origin {
@@ -60,6 +71,16 @@ func recordRequest(l *ledger.Ledger, req *members.Request, now time.Time) {
 	recordSubscription(g, member, req.Body)
 	if join, ok := req.Body.(*kmsg.JoinGroupRequest); ok {
 		g.JoinRequested(join, now)
+	}
+}
+
+// recordUse notes a request that uses a group's offsets. The test's own commits do not pass through here.
+func recordUse(l *ledger.Ledger, group string, req kmsg.Request) {
+	switch req.(type) {
+	case *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest, *kmsg.OffsetFetchRequest:
+		if g, exists := l.Group(group); exists {
+			g.NoteUse()
+		}
 	}
 }
 
@@ -131,16 +152,17 @@ func (e ledgerEnv) AwaitsRevocation(group string) bool {
 	return slices.ContainsFunc(s.Members, func(m groups.MemberState) bool { return len(m.Revoking) > 0 })
 }
 
-func (e ledgerEnv) Planned(group string) (all []ledger.TopicPartition) {
+func (e ledgerEnv) Plan(group string) map[string]map[string][]int32 {
 	s, _ := e.co.State(group)
+	plan := make(map[string]map[string][]int32, len(s.Members))
 	for _, m := range s.Members {
-		for topic, partitions := range m.Target {
-			for _, p := range partitions {
-				all = append(all, ledger.TopicPartition{Topic: topic, Partition: p})
-			}
-		}
+		plan[m.ID] = m.Target
 	}
-	return all
+	return plan
+}
+
+func (e ledgerEnv) IsAbsent(group, member, instance string) bool {
+	return !e.co.clients.Group(group).Presence(groups.MemberState{ID: member, InstanceID: instance}).MayBeWorking()
 }
 
 func (e ledgerEnv) MetadataVersion() int64  { return e.co.Meta.Load().Version }

@@ -11,15 +11,17 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Skipper is the group coordinator's part of FastForward. Its waits use wall-clock time, and its other
 // methods run on the loop.
 type Skipper struct {
-	co        *Groups
-	drain     func()    // lets the brokers process the requests that are already written
-	skippedTo time.Time // where the last FastForward has moved the clock
+	co         *Groups
+	drain      func()          // lets the brokers process the requests that are already written
+	skippedTo  time.Time       // where the last FastForward has moved the clock
+	unfinished map[string]bool // the groups for which AwaitLiveWork has timed out during this skip
 }
 
 // NewSkipper returns the Skipper of a coordinator.
@@ -79,6 +81,13 @@ func (s *Skipper) awaitUntil(deadline time.Time, check func() bool) error {
 	return err
 }
 
+// notifyAtReconnectLimits has waits evaluated again when the time to reconnect ends, which is no event.
+func (s *Skipper) notifyAtReconnectLimits() (stop func()) {
+	usual := time.AfterFunc(members.ReconnectLimit, s.co.Loop.Notify)
+	slow := time.AfterFunc(members.SlowReconnectLimit, s.co.Loop.Notify)
+	return func() { usual.Stop(); slow.Stop() }
+}
+
 // parked returns the requests to which a group's shard has yet to respond.
 func (co *Groups) parked(group string) (all []*members.Request) {
 	if sh := co.shardNow(group); sh != nil {
@@ -92,6 +101,7 @@ func (co *Groups) parked(group string) (all []*members.Request) {
 // Begin prepares the members' sessions for a skip, and returns their open connections.
 func (s *Skipper) Begin() (open []*transport.Conn) {
 	co := s.co
+	s.unfinished = map[string]bool{}
 	for _, id := range co.clients.Occupied() {
 		for _, client := range co.clients.Group(id).Clients() {
 			c := connected(client)
@@ -109,13 +119,23 @@ func (s *Skipper) Begin() (open []*transport.Conn) {
 			}
 		}
 		if sh := co.shardNow(id); sh != nil {
-			silent, lastHeartbeat := co.clients.Group(id).SilentTogether(time.Now(), sh, s.skippedTo)
-			for _, member := range silent {
-				sh.Touch(lastHeartbeat, id, member)
-			}
+			s.alignSessions(sh, id)
 		}
 	}
 	return open
+}
+
+// alignSessions makes the members that have gone silent together expire in one step.
+func (s *Skipper) alignSessions(sh *shard, group string) {
+	silent, lastHeartbeat := s.co.clients.Group(group).SilentTogether(time.Now(), sh, s.skippedTo)
+	if len(silent) == 0 {
+		return
+	}
+	groupcontrol.Update(&s.co.controls, group, func(c *groupcontrol.Controls) { c.AlignsSessions = true })
+	for _, member := range silent {
+		sh.Touch(lastHeartbeat, group, member)
+	}
+	groupcontrol.Update(&s.co.controls, group, func(c *groupcontrol.Controls) { c.AlignsSessions = false })
 }
 
 // NextEffectiveTimer returns the first timer that would change something if time were skipped, and
@@ -194,9 +214,7 @@ func (s *Skipper) awaited(sh *shard, t groups.Timer) (ids []string) {
 // not reconnected within limit expires.
 func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) error {
 	co := s.co
-	// No event ends the time to reconnect.
-	defer time.AfterFunc(members.ReconnectLimit, co.Loop.Notify).Stop()
-	defer time.AfterFunc(members.SlowReconnectLimit, co.Loop.Notify).Stop()
+	defer s.notifyAtReconnectLimits()()
 	stillAwaited := func() []string {
 		sh, _, running := s.nextTimer(func(_ *shard, other groups.Timer) bool { return other == t })
 		if !running {

@@ -117,7 +117,7 @@ func (co *Groups) mayReach(wall time.Time, s groups.State, n int, stopping *conn
 		}
 	}
 	size := len(s.Members)
-	for _, owner := range co.starting(s.ID) { // a process is starting until its first join has a response
+	for _, owner := range co.processes.Newcomers(s.ID) { // a process is starting until its first join has a response
 		if sizes[owner] == 0 {
 			return true
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -18,6 +19,10 @@ type RejectedRequest struct {
 	Code wire.Code
 	// MayHaveJoined means that a client has joined since with the same client ID.
 	MayHaveJoined bool
+
+	Traits clientprofile.Traits // of its sender
+	// MalformedSubscription means that it is a JoinGroup request whose subscription Kafka cannot decode.
+	MalformedSubscription bool
 }
 
 // Rejection returns the event for a member's request that the coordinator has rejected. In a

@@ -12,9 +12,9 @@ import (
 
 func TestUnresolvedKeepsARejectedJoin(t *testing.T) {
 	var u Unresolved
-	join := RejectedRequest{model.Event{Group: "g", ClientID: "a"}, wire.JoinGroup, wire.GroupMaxSizeReached, false}
-	commit := RejectedRequest{join.Event, wire.OffsetCommit, wire.IllegalGeneration, false}
-	for _, r := range []RejectedRequest{join, join, commit, {join.Event, wire.JoinGroup, wire.UnknownMemberID, false}} {
+	join := RejectedRequest{Event: model.Event{Group: "g", ClientID: "a"}, Key: wire.JoinGroup, Code: wire.GroupMaxSizeReached}
+	commit := RejectedRequest{Event: join.Event, Key: wire.OffsetCommit, Code: wire.IllegalGeneration}
+	for _, r := range []RejectedRequest{join, join, commit, {Event: join.Event, Key: wire.JoinGroup, Code: wire.UnknownMemberID}} {
 		u.Add(r)
 	}
 	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventJoined})
@@ -28,7 +28,7 @@ func TestUnresolvedKeepsARejectedJoin(t *testing.T) {
 func TestUnresolvedIsBounded(t *testing.T) {
 	var u Unresolved
 	for i := range 10_000 {
-		u.Add(RejectedRequest{model.Event{Group: fmt.Sprint(i / 20), ClientID: fmt.Sprint(i)}, wire.JoinGroup, wire.InvalidSessionTimeout, false})
+		u.Add(RejectedRequest{Event: model.Event{Group: fmt.Sprint(i / 20), ClientID: fmt.Sprint(i)}, Key: wire.JoinGroup, Code: wire.InvalidSessionTimeout})
 	}
 	require.Len(t, u.byGroup, maxUnresolvedGroups)
 	require.Len(t, u.Of("499"), maxUnresolvedByGroup)

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -28,6 +27,7 @@ func (t *Table) Timed() []string { return sorted.Keys(t.timed) }
 // turns, and at the deadline that it returns, unless that is zero.
 func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect, deadline time.Time) {
 	g.waiting, g.entering = g.withoutGone(wall, g.waiting), g.withoutGone(wall, g.entering)
+	g.retryObsoleteJoins(wall)
 	var extended []*record
 	g.admission.due = false
 	if len(g.entering) == 0 && len(g.waiting) > 0 {
@@ -41,9 +41,10 @@ func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect
 		deadline = enterBy
 	}
 	deadline = Earlier(deadline, g.retryJoins(wall, extended))
+	deadline = Earlier(deadline, g.releaseStaticJoins(wall, sh, o))
 	deadline = Earlier(deadline, g.checkUnattended(wall))
 	deadline = Earlier(deadline, g.limitExpectation(wall, sh))
-	if len(g.waiting)+len(g.entering) == 0 && !g.expectation.timed {
+	if len(g.waiting)+len(g.entering)+len(g.static.requests) == 0 && !g.expectation.timed {
 		delete(g.table.timed, g.id)
 		g.prune()
 	}
@@ -102,11 +103,12 @@ func (g *Group) tryAdmit(wall time.Time, sh Shard, o Ownership) (extended []*rec
 // hasFinishedChange reports whether the group has finished its last change. If not, next is when that
 // may become true without a request. New partitions do not count, because a join assigns them anyway.
 func (g *Group) hasFinishedChange(wall time.Time, s model.State, o Ownership) (finished bool, next time.Time) {
-	rebalancing := len(s.PendingMembers) > 0 || (len(s.Members) > 0 && !groupstate.Settled(s))
+	rebalancing := len(s.PendingMembers) > 0 || (len(s.Members) > 0 && !g.hasFinishedRebalance(s))
 	if rebalancing {
 		return false, next
 	}
-	pending := g.Pending(wall, s, o, g.admission.reactionLimit)
+	// A replacement that arrived during the admission's rebalance would claim other partitions.
+	pending := append(g.Pending(wall, s, o, g.admission.reactionLimit), g.Restarting(wall, s)...)
 	for _, reason := range pending {
 		next = Earlier(next, reason.Until)
 	}

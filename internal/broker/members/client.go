@@ -33,7 +33,9 @@ type Peer interface {
 // Process is one incarnation of a supervised process. Equal values are the same incarnation.
 type Process interface {
 	Name() string
+	FullName() string // with the prefix of its scope
 	Stop() Stop
+	IsReplaced() bool // the process has started again
 }
 
 // Stop says whether the test is stopping a process.
@@ -93,8 +95,16 @@ type Shard interface {
 	Writable() bool // its log accepts records
 }
 
-// Test reports what the test of a group in lockstep is doing.
-type Test interface {
+// Env reports what the test and the clients do outside the group's requests.
+type Env interface {
+	// HasClosedAll reports whether a member's client has no connection for the group or its partitions,
+	// although nothing keeps it from reconnecting.
+	HasClosedAll(group, member string) bool
+	// HasFetched reports whether a member has fetched its current assignment on a connection that is
+	// still open.
+	HasFetched(group, member string) bool
+	// Restarts returns until when each restarted process counts as starting, by its full name.
+	Restarts() map[string]time.Time
 	// Starting returns the processes that may be about to join the group for the first time, in order of
 	// name.
 	Starting(group string) []Process
@@ -106,6 +116,7 @@ type Test interface {
 // Ownership is the part of ownership.Group that a Group reads.
 type Ownership interface {
 	MustRejoin(member string) bool
+	ReturnedWithOtherTopics(member string) bool
 }
 
 // Verdict is what the coordinator must do with a request that has arrived.
@@ -123,6 +134,7 @@ type Effect struct {
 	Kind   EffectKind
 	Ticket model.Ticket // of the request that it applies to
 	Code   wire.Code    // for Reject
+	Member string       // for Reject: the ID with which a classic client must retry
 	Event  model.Event  // for Record
 	Size   int          // for BeginEntry
 }

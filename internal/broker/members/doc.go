@@ -20,11 +20,14 @@
 //	group.go        the transitions that requests, responses and events cause
 //	connections.go  the other connections of a member
 //	reconnect.go    which members are expected on a new connection
+//	rejoins.go      which members are expected to join again
+//	absence.go      which static members have no running client
 //	newcomer.go     the client that has asked to join last
 //	lockstep.go     the test's side of lockstep
 //	waiting.go      what a client sees while lockstep keeps it out
 //	order.go        which of the waiting clients enter next
 //	admission.go    when and how they enter
+//	static_joins.go the order in which static members join again
 //	leaves.go       how the members of a stopping process leave together
 //	expectation.go  the limit of ExpectMembers under a manual clock
 //	pending.go      why a group is about to change

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -21,7 +22,7 @@ const maxRemoved = 1024
 type Table struct {
 	Audience audience.Audience
 
-	test     Test
+	env      Env
 	controls *groupcontrol.Store
 	groups   map[string]*Group
 	timed    map[string]bool // the groups that need Advance
@@ -29,8 +30,8 @@ type Table struct {
 }
 
 // NewTable returns an empty table that reads the test's controls from a store.
-func NewTable(controls *groupcontrol.Store, test Test) *Table {
-	return &Table{test: test, controls: controls, groups: map[string]*Group{}, timed: map[string]bool{}, leaving: map[string]bool{}}
+func NewTable(controls *groupcontrol.Store, env Env) *Table {
+	return &Table{env: env, controls: controls, groups: map[string]*Group{}, timed: map[string]bool{}, leaving: map[string]bool{}}
 }
 
 // Group returns the clients of a group, which need not exist. The caller must not keep the result.
@@ -46,7 +47,7 @@ func (t *Table) Group(id string) *Group {
 // Occupied returns the sorted IDs of the groups that have a member's client or keep one out.
 func (t *Table) Occupied() (ids []string) {
 	for id, g := range t.groups {
-		if len(g.waiting)+len(g.entering)+len(g.joined) > 0 {
+		if len(g.waiting)+len(g.entering)+len(g.joined)+len(g.away) > 0 {
 			ids = append(ids, id)
 		}
 	}
@@ -63,20 +64,24 @@ type Group struct {
 	entering []*record          // in order of client ID
 	joined   map[string]*record // by member ID
 	removed  []*record          // oldest first
+	away     map[string]*Client // by member ID, the last clients of static members that have sent epoch -2
 	leaves   []*Request         // the deferred leaves
 
+	static      staticJoins
 	admission   admission
 	expectation expectation
 	history     history
 	newcomer    Newcomer
-	effects     []Effect // of the current call
+	hasStatic   bool            // a static member has joined
+	startsLate  map[string]bool // by instance ID; see noteStaticJoin
+	effects     []Effect        // of the current call
 }
 
 func (g *Group) store() { g.table.groups[g.id] = g }
 
 // prune removes the group from its table if it has no state.
 func (g *Group) prune() {
-	isEmpty := len(g.joined)+len(g.removed)+len(g.leaves) == 0 && g.history == history{}
+	isEmpty := len(g.joined)+len(g.away)+len(g.removed)+len(g.leaves) == 0 && g.history == history{}
 	if isEmpty && !g.InLockstep() && !g.expectation.timed {
 		delete(g.table.groups, g.id)
 	}
@@ -146,7 +151,7 @@ func (g *Group) Arrived(wall time.Time, sh Shard, req *Request) (Verdict, []Effe
 	switch {
 	case g.deferLeave(sh, req):
 		return Defer, g.takeEffects()
-	case g.keepOut(wall, sh, req):
+	case g.delayStaticJoin(wall, sh, req), g.keepOut(wall, sh, req):
 		return KeepOut, g.takeEffects()
 	}
 	g.applyLeavesBefore(sh, req)
@@ -175,7 +180,7 @@ func (g *Group) Dispatched(wall time.Time, sh Shard, req *Request) {
 			r.pace.requested(wall, req)
 		}
 		if _, joins := req.Body.(*kmsg.JoinGroupRequest); joins {
-			r.rejoins = false
+			r.rejoin = rejoin{}
 		}
 	}
 }
@@ -183,6 +188,9 @@ func (g *Group) Dispatched(wall time.Time, sh Shard, req *Request) {
 // Responded records the shard's response to a request. Its events must have been observed.
 func (g *Group) Responded(wall time.Time, req *Request, resp kmsg.Response, rejected bool) {
 	id := req.member()
+	if joined, ok := resp.(*kmsg.JoinGroupResponse); ok && id == "" && joined.SkipAssignment {
+		id = joined.MemberID // a static member has got it with this response
+	}
 	// A rejected commit tells nothing, because many clients carry on until their next heartbeat.
 	if _, isCommit := req.Body.(*kmsg.OffsetCommitRequest); rejected && !isCommit {
 		if i := slices.IndexFunc(g.removed, func(r *record) bool { return r.member == id }); i >= 0 {
@@ -197,10 +205,13 @@ func (g *Group) Responded(wall time.Time, req *Request, resp kmsg.Response, reje
 		r.others = slices.DeleteFunc(r.others, func(c *Client) bool { return c == r.client })
 	case !r.client.Scripted:
 		r.pace.respond(wall, resp)
-		// A consumer group keeps a fenced classic member, and no event reports the rejection.
-		if fenceActed := req.fenced && !g.controls().Fenced[id]; fenceActed && isClassic(req.Body) {
-			r.rejoins = true
+		r.noteResponse(wall, resp)
+		if fenceActed := req.fenced && !g.controls().Fenced[id]; fenceActed {
+			r.noteFence(wall, resp)
 		}
+	}
+	if r != nil {
+		r.noteSync(req.Body, resp)
 	}
 }
 
@@ -216,11 +227,13 @@ func (t *Table) Observe(wall time.Time, sh Shard, ev *model.Event, from *Request
 		return // these name their sender, which for a transaction is the producer
 	}
 	g := t.Group(ev.Group)
+	g.trackAway(sh, ev)
 	switch ev.Kind {
 	case model.EventJoined, model.EventReplaced:
 		delete(g.joined, ev.Replaces)
 		if from != nil {
 			g.bind(ev.Member, from.Sender)
+			g.noteStaticJoin(ev.InstanceID, from.Sender)
 		}
 		if from != nil && ev.Kind == model.EventJoined {
 			g.newcomer = Newcomer{from.Sender.ID, wall}
@@ -228,6 +241,10 @@ func (t *Table) Observe(wall time.Time, sh Shard, ev *model.Event, from *Request
 		}
 	case model.EventGeneration, model.EventTarget:
 		g.history.assigned = true
+	case model.EventConverted:
+		for _, r := range slices.Concat(g.removed, g.waiting) {
+			r.predatesConversion = true
+		}
 	case model.EventGroupDeleted:
 		g.removed, g.history = nil, history{}
 		g.prune()
@@ -331,6 +348,7 @@ func (g *Group) Unloaded(wall time.Time, sh Shard, moved bool) []Effect {
 	for _, r := range slices.Concat(g.entering, g.waiting) {
 		g.rejectJoin(r, wire.NotCoordinator)
 	}
+	g.endStaticJoins(Effect{Kind: Reject, Code: wire.NotCoordinator})
 	g.waiting, g.entering, g.admission.due = nil, nil, false
 	if moved {
 		g.Displace(wall, sh)
@@ -348,5 +366,6 @@ func (g *Group) Loaded(wall time.Time, sh Shard) {
 			r.pace.displaced = wall // the group may have had no coordinator for a long time
 		}
 	}
+	maps.DeleteFunc(g.away, func(id string, _ *Client) bool { return !sh.HasMember(g.id, id) })
 	g.prune()
 }

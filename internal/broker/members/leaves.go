@@ -74,7 +74,7 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 		return m.ID == member && (instance == nil || *instance == m.InstanceID)
 	}
 	i := slices.IndexFunc(s.Members, isNamed)
-	if i < 0 || !groupstate.Settled(s) {
+	if i < 0 || g.isRebalancing(s) {
 		return false
 	}
 	g.leaves = append(g.leaves, req)
@@ -85,6 +85,17 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 	}
 	g.reportLeave(model.EventHeld, s.Members[i], "its leave waits for the other members of its instance")
 	return true
+}
+
+// isRebalancing reports whether a rebalance of the running clients is in progress.
+func (g *Group) isRebalancing(s model.State) bool {
+	s.Members = slices.Clone(s.Members)
+	for i, m := range s.Members {
+		if g.repeatsJoin(m) {
+			s.Members[i].State = groupstate.Stable
+		}
+	}
+	return !g.hasFinishedRebalance(s)
 }
 
 func (g *Group) reportLeave(kind model.EventKind, m model.MemberState, cause string) {
@@ -142,7 +153,7 @@ func (g *Group) DueLeaves(now time.Time, sh Shard) []Effect {
 		return !m.SessionDeadline.IsZero() && !m.SessionDeadline.After(now) && g.isLeaving(m.ID)
 	}
 	switch {
-	case !groupstate.Settled(s):
+	case g.isRebalancing(s):
 		g.applyLeaves(s, anotherRebalance)
 	case slices.ContainsFunc(g.leaves, hasEnded):
 		g.applyLeaves(s, "")

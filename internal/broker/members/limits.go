@@ -24,6 +24,9 @@ const (
 	SlowReconnectLimit = 15 * time.Second
 	// returnLimit is how long a removed client may take to ask to join again.
 	returnLimit = slowestClientStep
+	// staticJoinLimit is how long the join of a static member waits for those of others, which may have
+	// yet to send a heartbeat and to back off.
+	staticJoinLimit = 2 * slowestClientStep
 	// noticeLimit is how long a default wait continues for a client that has yet to notice a control.
 	noticeLimit = slowestClientStep
 	// overdueLimit is how long a default wait continues for a member whose heartbeat is overdue.

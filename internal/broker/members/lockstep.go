@@ -95,6 +95,7 @@ func (g *Group) EndLockstep() []Effect {
 			g.rejectJoin(r, code)
 		}
 	}
+	g.endStaticJoins(Effect{Kind: Dispatch})
 	g.waiting, g.entering, g.admission = nil, nil, admission{}
 	g.setLockstep(false)
 	g.prune()

@@ -41,7 +41,16 @@ func (g *Group) eligible(wall time.Time) []*record {
 
 // byClientID also orders the clients of a supervised process, which all have its name.
 func byClientID(a, b *record) int {
-	return cmp.Or(compareClients(a.client, b.client), cmp.Compare(a.topics, b.topics))
+	return cmp.Or(compareClients(a.client, b.client), cmp.Compare(a.topics, b.topics), cmp.Compare(a.instance, b.instance),
+		cmp.Compare(a.classicID(), b.classicID()))
+}
+
+// classicID returns the member ID in a waiting JoinGroup request, or "".
+func (r *record) classicID() string {
+	if r.join == nil || !isClassic(r.join.Body) {
+		return ""
+	}
+	return r.join.member()
 }
 
 func compareClients(a, b *Client) int {
@@ -122,7 +131,7 @@ func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, 
 
 // patience returns from when and for how long a returning client waits for a starting process.
 func (g *Group) patience() (began time.Time, length time.Duration) {
-	if began, limit := g.table.test.RunningWait(g.id); limit > 0 {
+	if began, limit := g.table.env.RunningWait(g.id); limit > 0 {
 		return began, limit / 2
 	}
 	return g.admission.askedAt, g.admission.reactionLimit
@@ -150,7 +159,7 @@ func (g *Group) AdmissionDelay(since, wall time.Time) time.Duration {
 	return Earlier(a.delayedUntil, wall).Sub(later(a.delayedFrom, since))
 }
 
-func (g *Group) starting() []Process { return g.table.test.Starting(g.id) }
+func (g *Group) starting() []Process { return g.table.env.Starting(g.id) }
 
 // waitsElsewhere reports whether lockstep keeps a process out of another group, which shows what the
 // process is for.

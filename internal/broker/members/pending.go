@@ -20,11 +20,13 @@ type ReasonKind int
 
 // The kinds of reasons.
 const (
-	Fenced       ReasonKind = iota // its next request fails
-	Disconnected                   // its connection was closed, or its coordinator has moved
-	Removed                        // it was evicted or has expired, and does not know
-	Rejoining                      // it has been told that it is fenced, and is still a member
-	Leaving                        // its leave is deferred
+	Fenced             ReasonKind = iota // its next request fails
+	Disconnected                         // its connection was closed, or its coordinator has moved
+	Removed                              // it was evicted or has expired, and does not know
+	Rejoining                            // it has been told that it is fenced, and is still a member
+	Leaving                              // its leave is deferred
+	CheckingAssignment                   // it is a restarted leader that may start a rebalance
+	Restarting                           // see Group.Restarting
 )
 
 // Pending returns why a group with this state is about to change. It omits the clients that the test
@@ -58,13 +60,8 @@ func (g *Group) Pending(wall time.Time, s model.State, o Ownership, reactionLimi
 		}
 	}
 	for _, m := range s.Members {
-		r := g.joined[m.ID]
-		if r == nil || m.InstanceID != "" { // for a static member, the error is fatal
-			continue
-		}
-		classicRejoins := r.rejoins && r.status(wall).SendsNext()
-		if classicRejoins || (o.MustRejoin(m.ID) && r.status(wall).Heartbeats()) {
-			all = append(all, Reason{Kind: Rejoining, Member: m})
+		if reason, rejoins := g.expectedRejoin(wall, s, m, o, reactionLimit); rejoins {
+			all = append(all, reason)
 		}
 	}
 	return all

@@ -24,7 +24,8 @@ type Status uint8
 
 const (
 	// Silent means that it sends nothing. It is disconnected, paused or crashed, a hold blocks its
-	// heartbeat, or a heartbeat is long overdue. A member whose client is unknown is also Silent.
+	// heartbeat, or a heartbeat is long overdue. A member is also Silent if its client is unknown, or
+	// if the coordinator rejects all its heartbeats.
 	Silent Status = iota
 	// Active means that it is connected and sends its next request.
 	Active
@@ -49,6 +50,10 @@ type record struct {
 	client *Client // once joined, the sender of the member's latest request
 	member string  // the member ID, once joined
 
+	// predatesConversion means that the group has changed its protocol since the client was removed or
+	// began to wait.
+	predatesConversion bool
+
 	// since is when a join last arrived or got its response. After a removal, it is the time of the
 	// removal and then the time at which the client was told.
 	since time.Time
@@ -64,8 +69,9 @@ type record struct {
 	// These fields apply while it is joined.
 	others   []*Client // its clients on other connections; closed ones stay until it changes connections
 	pace     pace
-	rejoins  bool // a fence has rejected its classic request, and it has sent no JoinGroup since
-	outlives bool // another member of its process has left without it
+	rejoin   rejoin
+	syncedIn int32 // the generation of its latest SyncGroup response
+	outlives bool  // another member of its process has left without it
 
 	// These fields apply after a removal.
 	removal Change
@@ -87,7 +93,7 @@ func (r *record) tell(wall time.Time) {
 
 // status returns the status of the record's client. A nil record is Silent.
 func (r *record) status(wall time.Time) Status {
-	if r == nil || r.pace.stopped {
+	if r == nil || r.pace.stopped || r.rejoin.hasJoinedInVain {
 		return Silent
 	}
 	link := r.link()

@@ -68,6 +68,14 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		for _, name := range args {
 			w.send(name, &kmsg.LeaveGroupRequest{Group: groupID, MemberID: "m-" + name})
 		}
+	case "leave-for-a-while": // leave-for-a-while NAME sends epoch -2
+		m := &w.state.Members[w.index("m-"+args[0])]
+		m.Protocol, m.Epoch = "consumer", -2
+		w.observe(model.Event{Kind: model.EventLeft, Member: m.ID}, nil)
+	case "presence":
+		for _, m := range w.state.Members {
+			w.printf("%s: %s", m.ClientID, [...]string{"Present", "Unreachable", "Unseen", "Away", "Stopped"}[g.Presence(m)])
+		}
 	case "read-only": // read-only [no]
 		w.readOnly = len(args) == 0
 	case "link": // link NAME [closed] [dropped] [killed] [abandoned] [paused] [crashed] [held] [heartbeat-held] [idle]

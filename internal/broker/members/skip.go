@@ -128,7 +128,7 @@ func delaysRebalance(s model.State, m model.MemberState) bool {
 // sessions as of that time. Otherwise chance would decide the order of their expiries, and whether
 // the group computes an assignment between two of them. skippedTo is where the last skip has ended.
 func (g *Group) SilentTogether(wall time.Time, sh Shard, skippedTo time.Time) (ids []string, latest time.Time) {
-	known := 0
+	known := len(g.away)
 	for _, r := range g.joined {
 		if r.status(wall) == Silent {
 			known++
@@ -141,12 +141,16 @@ func (g *Group) SilentTogether(wall time.Time, sh Shard, skippedTo time.Time) (i
 	silent := slices.DeleteFunc(s.Members, func(m model.MemberState) bool {
 		// If time was skipped after a member's last heartbeat, the test has chosen its head start.
 		hasHeadStart := m.LastHeartbeat.Before(skippedTo)
-		return hasHeadStart || m.SessionDeadline.IsZero() || g.Status(wall, m.ID) != Silent
+		// A client that is Away has chosen its own time, and may be about to return.
+		isSilent := g.Status(wall, m.ID) == Silent && g.Presence(m) != Away
+		return hasHeadStart || m.SessionDeadline.IsZero() || !isSilent
 	})
 	for _, m := range silent {
 		latest = later(latest, m.LastHeartbeat)
 	}
-	sorted.Stable(silent, func(a, b model.MemberState) int { return cmp.Compare(a.ClientID, b.ClientID) })
+	sorted.Stable(silent, func(a, b model.MemberState) int {
+		return cmp.Or(cmp.Compare(a.ClientID, b.ClientID), cmp.Compare(a.InstanceID, b.InstanceID))
+	})
 	allowance := stallAllowance
 	if g.InLockstep() {
 		allowance = lockstepStallAllowance

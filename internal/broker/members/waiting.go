@@ -115,9 +115,29 @@ func (g *Group) report(kind model.EventKind, c *Client, cause string) {
 
 // rejectJoin responds to a client's waiting join, if it has one.
 func (g *Group) rejectJoin(r *record, code wire.Code) {
-	if r.join != nil {
-		g.emit(Effect{Kind: Reject, Ticket: r.join.Ticket, Code: code})
-		r.join = nil
+	if r.join == nil {
+		return
+	}
+	effect := Effect{Kind: Reject, Ticket: r.join.Ticket, Code: code}
+	if code == wire.MemberIDRequired {
+		// A consumer group accepts the former ID of a classic member. With a new ID, the member would
+		// sort differently after a downgrade.
+		effect.Member = r.join.member()
+	}
+	g.emit(effect)
+	r.join = nil
+}
+
+// retryObsoleteJoins makes classic clients drop their former IDs if the group has been classic since they
+// were removed. A classic group rejects such an ID and a consumer group accepts it, so the time of the
+// client's retry would otherwise decide.
+func (g *Group) retryObsoleteJoins(wall time.Time) {
+	for _, r := range g.waiting {
+		isObsolete := r.predatesConversion || (r.former != nil && r.former.predatesConversion)
+		if isObsolete && r.classicID() != "" {
+			r.since = wall
+			g.rejectJoin(r, wire.UnknownMemberID)
+		}
 	}
 }
 

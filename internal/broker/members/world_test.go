@@ -55,13 +55,24 @@ func (w *world) Starting(string) []Process { return slices.Clone(w.starting) }
 
 func (w *world) RunningWait(string) (time.Time, time.Duration) { return time.Time{}, 0 }
 
+func (w *world) HasClosedAll(_, member string) bool {
+	link := w.group().Client(member).Link()
+	return link.DroppedAt.IsZero() && !link.Paused
+}
+
+func (w *world) HasFetched(string, string) bool      { return true }
+func (w *world) Restarts() map[string]time.Time      { return nil }
+func (w *world) ReturnedWithOtherTopics(string) bool { return false }
+
 type process struct {
 	name string
 	stop Stop
 }
 
-func (p *process) Name() string { return p.name }
-func (p *process) Stop() Stop   { return p.stop }
+func (p *process) Name() string     { return p.name }
+func (p *process) FullName() string { return p.name }
+func (p *process) IsReplaced() bool { return false }
+func (p *process) Stop() Stop       { return p.stop }
 
 // process returns an incarnation. "a" and "a'" are two incarnations of the process "a".
 func (w *world) process(key string) *process {

@@ -54,7 +54,7 @@ func NewRegistry(d Deps) *Registry {
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
 		latest: map[*transport.Owner]*Link{},
 	}
-	d.Groups.FindStarting(reg.Newcomers)
+	d.Groups.AttachProcesses(reg)
 	return reg
 }
 

@@ -22,7 +22,7 @@ func originOf(owner *transport.Owner) origin {
 
 // isReplaced reports whether the process has started again since.
 func (o origin) isReplaced() bool {
-	return o.owner != nil && (o.owner.Replaced.Load() || o.restarts < o.owner.Restarts.Load())
+	return o.owner != nil && o.owner.IsReplacedSince(o.restarts)
 }
 
 func (l *Link) owns(o origin) bool { return o.owner == l.owner }

@@ -16,6 +16,7 @@ import (
 //	Selection   Used by                       Phases                        After StartLimit
 //	Starting    waits for lag and idleness    starting, rejoining, cutOff   only cutOff
 //	Newcomers   lockstep and ExpectMembers    starting, cutOff              the same
+//	Restarts    static members' successors    starting, rejoining, working  none
 //	Joiners     waits that have just passed   any without earlier groups    none
 //	Consumers   waits for an empty group      any with that group           the same
 
@@ -82,6 +83,25 @@ func (s snapshot) newcomers(group string) (all []*transport.Owner) {
 // isAvailableTo reports whether the application runs in a group's scope, and is not being stopped.
 func (p state) isAvailableTo(group string) bool {
 	return strings.HasPrefix(group, p.Scope) && p.phase != ended && !p.isStopping
+}
+
+// Restarts returns until when each restarted process counts as starting, by its full name. It omits those
+// that the test blocks or stops.
+func (reg *Registry) Restarts() map[string]time.Time {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().restarts()
+}
+
+func (s snapshot) restarts() map[string]time.Time {
+	all := map[string]time.Time{}
+	for _, p := range s.processes {
+		isRunning := p.phase == starting || p.phase == rejoining || p.phase == working
+		if isRunning && p.restart && !p.overdue && !p.isStopping && !s.isBlocked(p.owner) {
+			all[p.owner.FullName] = p.limitAt
+		}
+	}
+	return all
 }
 
 // Joiner is a new process that may be about to join a group.

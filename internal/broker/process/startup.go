@@ -28,8 +28,9 @@ type startup struct {
 	expected map[string]bool // the groups that the application was in before
 	joined   map[string]bool
 	limit    *time.Timer
-	restart  bool // it is not the first incarnation
-	overdue  bool // StartLimit has passed
+	limitAt  time.Time // when limit fires
+	restart  bool      // it is not the first incarnation
+	overdue  bool      // StartLimit has passed
 
 	started       time.Time // when the test last started the application
 	disregardedBy []string  // the groups whose waits no longer expect it to join
@@ -55,6 +56,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 		l.connectedBefore = previous.connectedBefore || previous.HasConnected()
 	}
 	reg.latest[l.owner] = l
+	l.limitAt = time.Now().Add(s.StartLimit)
 	l.limit = time.AfterFunc(s.StartLimit, func() {
 		reg.mu.Lock()
 		l.overdue = true

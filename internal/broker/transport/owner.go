@@ -39,6 +39,11 @@ type Owner struct {
 	FullName string // Name with the prefix of its scope, if any
 }
 
+// IsReplacedSince reports whether the process has started again since Restarts had this value.
+func (o *Owner) IsReplacedSince(restarts uint64) bool {
+	return o.Replaced.Load() || restarts < o.Restarts.Load()
+}
+
 // IsStopping reports whether the test is stopping or restarting the process, by either means.
 func (o *Owner) IsStopping() bool { return o.MarkedStopping.Load() || o.ToldToStop() }
 

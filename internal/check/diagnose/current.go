@@ -30,8 +30,8 @@ func (c Cluster) currentFindings() (all []Finding) {
 	return slices.Concat(all, c.createdByMistake(""), c.blockedConsumers(), c.clientsOfEarlierCluster())
 }
 
-// findings returns the first few disconnected members, unassigned topics, subscriptions to missing
-// topics and members without partitions.
+// findings returns the first few disconnected members, malformed subscriptions, unassigned topics,
+// subscriptions to missing topics and members without partitions.
 func (g Group) findings() (all []Finding) {
 	var s groups.State
 	var waits bool
@@ -39,9 +39,9 @@ func (g Group) findings() (all []Finding) {
 		s, _ = g.Broker.Groups.State(g.id)
 		s = g.Broker.Groups.Visible(s)
 		all, waits = g.awaited(s)
-		all = append(all, g.unassigned(s)...)
+		all = slices.Concat(all, g.malformedFindings(s), g.unassigned(s))
 	})
-	// A disconnected member or an unassigned topic already explains why members have no partitions.
+	// Each of those findings already explains why members have no partitions.
 	reportIdle := groupstate.Settled(s) && len(all) == 0 && !waits
 	for _, m := range s.Members {
 		add := func(kind, topic, problem string) {

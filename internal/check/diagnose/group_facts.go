@@ -15,13 +15,14 @@ import (
 // the running broker.
 type groupFacts struct {
 	Group
-	state    groups.State
-	events   []groups.Event            // without commits
-	topics   map[string]bool           // those that members subscribe to or own
-	silent   map[string]string         // by member ID, the result of silence
-	rejected []journal.RejectedRequest // joins
-	expected int                       // the argument of ExpectMembers
-	unloaded bool                      // its coordinator is not running
+	state     groups.State
+	events    []groups.Event            // without commits
+	topics    map[string]bool           // those that members subscribe to or own
+	silent    map[string]string         // by member ID, the result of silence
+	rejected  []journal.RejectedRequest // joins
+	malformed []Finding                 // see malformedFindings
+	expected  int                       // the argument of ExpectMembers
+	unloaded  bool                      // its coordinator is not running
 
 	lastCommit, lastFastForward time.Time
 }
@@ -44,8 +45,9 @@ func (g Group) facts(history []groups.Event) groupFacts {
 	g.Broker.Loop.Inspect(func() {
 		f.state, _ = co.State(g.id)
 		f.rejected, f.expected, f.unloaded = g.Broker.Journal.Unresolved.Of(g.id), co.Expected(g.id).N, co.Leaderless(g.id)
+		f.malformed = g.malformedFindings(f.state)
 		for _, m := range f.state.Members {
-			if !co.Status(g.id, m.ID).Heartbeats() {
+			if !co.Status(g.id, m.ID).Heartbeats() || co.Clients(g.id).IsLockedOut(m.ID) {
 				f.silent[m.ID] = g.silence(m.ID)
 			}
 		}
@@ -67,7 +69,11 @@ func (g Group) facts(history []groups.Event) groupFacts {
 // silence says why the coordinator gets no heartbeats from a member, with %s for its label. It runs on
 // the loop.
 func (g Group) silence(member string) string {
-	c := g.Broker.Groups.Clients(g.id).Client(member)
+	clients := g.Broker.Groups.Clients(g.id)
+	if clients.IsLockedOut(member) {
+		return "%s was fenced, and a static KIP-848 member cannot rejoin; restart its client, or evict it"
+	}
+	c := clients.Client(member)
 	if c != nil {
 		// A pause stands for a client that hangs.
 		link := c.Link()

@@ -142,7 +142,7 @@ func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 
 // causes returns the group's part of brokerCauses.
 func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
-	all := []Cause{g.rejectedJoins(w), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
+	all := []Cause{g.malformedSubscriptions(), g.rejectedJoins(w), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
 	switch {
 	case w.For != Members:
 		all = append(all, g.unreadInput(w)...)

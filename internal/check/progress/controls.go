@@ -27,25 +27,39 @@ func (c *Checker) Lasting(id string, ok bool, saw string) (bool, string) {
 }
 
 // pendingControls describes the test's calls that have yet to act on the group's clients.
-func (g group) pendingControls() (pending []string) {
-	for _, r := range g.clients.Pending(time.Now(), g.State, g.ledger.Ownership, g.reactionLimit) {
+func (g group) pendingControls() []string {
+	reasons := g.clients.Pending(time.Now(), g.State, g.ledger.Ownership, g.reactionLimit)
+	g.noteLapses(pendingControl, reasons)
+	return g.describe(reasons)
+}
+
+// describe returns a line for each reason, and has the wait evaluated again when one lapses.
+func (g group) describe(reasons []members.Reason) (lines []string) {
+	for _, r := range reasons {
 		if !r.Until.IsZero() {
 			g.wakeAt(r.Until)
 		}
-		switch name := display.Name(g.numbers().Member(g.ID, r.Member).ClientID); r.Kind {
-		case members.Fenced:
-			pending = append(pending, name+" was fenced and has sent no request since")
-		case members.Disconnected:
-			pending = append(pending, name+" has lost its coordinator and has not found it again")
-		case members.Removed:
-			pending = append(pending, name+" was removed and has sent no heartbeat since")
-		case members.Rejoining:
-			pending = append(pending, g.notRejoined(r.Member))
-		case members.Leaving:
-			pending = append(pending, display.Name(r.Member.ClientID)+" is stopping, and only some of its members have left")
-		}
+		lines = append(lines, g.reasonText(r))
 	}
-	return pending
+	return lines
+}
+
+func (g group) reasonText(r members.Reason) string {
+	switch name := display.Name(g.numbers().Member(g.ID, r.Member).ClientID); r.Kind {
+	case members.Fenced:
+		return name + " was fenced and has sent no request since"
+	case members.Disconnected:
+		return name + " has lost its coordinator and has not found it again"
+	case members.Removed:
+		return name + " was removed and has sent no heartbeat since"
+	case members.CheckingAssignment:
+		return g.label(r.Member) + " has restarted as the leader, and may start a rebalance"
+	case members.Restarting:
+		return g.label(r.Member) + " belongs to an earlier incarnation, and the new one has not replaced it"
+	case members.Leaving:
+		return display.Name(r.Member.ClientID) + " is stopping, and only some of its members have left"
+	}
+	return g.notRejoined(r.Member)
 }
 
 func (g group) notRejoined(m groups.MemberState) string {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -27,14 +28,15 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	if invalid := g.invalidLimit(g.assignable); invalid != "" {
 		return false, "nothing to check: " + invalid
 	}
-	idle := append(g.returningProcesses(), g.unowned()...)
+	idle := append(g.returningProcesses(), g.unowned(g.only)...)
 	var hints []string
 	at := ledger.Instant{}
 	for _, m := range g.Members {
 		owned := maps.Clone(m.Owned)
 		maps.DeleteFunc(owned, func(topic string, _ []int32) bool { return !g.only.Covers(topic) })
 		// A static member keeps its partitions when its process is gone.
-		if !groupstate.SamePartitions(owned, nil) && !c.broker.Groups.Status(id, m.ID).Heartbeats() {
+		isReachable := c.broker.Groups.Status(id, m.ID).Heartbeats() && g.clients.Presence(m) == members.Present
+		if !groupstate.SamePartitions(owned, nil) && !isReachable {
 			idle = append(idle, g.label(m)+" is unreachable: its client is disconnected or paused")
 			continue
 		}
@@ -69,9 +71,9 @@ func (g group) assignable(topic string) bool {
 	return n > 0 && (g.subscribed()[topic] || slices.ContainsFunc(g.Members, func(m groups.MemberState) bool { return len(m.Owned[topic]) > 0 }))
 }
 
-// unowned describes the partitions that a stable group leaves without an owner. If the group has
-// nothing to own, it says so, unless that is because its topics were deleted.
-func (g group) unowned() (all []string) {
+// unowned describes the partitions of the topics that a stable group leaves without an owner. If the
+// group has nothing to own, it says so, unless that is because its topics were deleted.
+func (g group) unowned(topics ledger.Topics) (all []string) {
 	owned := g.ownedPartitions()
 	for _, topic := range sorted.Keys(g.subscribed()) {
 		var missing []int32
@@ -81,11 +83,12 @@ func (g group) unowned() (all []string) {
 				missing = append(missing, p)
 			}
 		}
-		if len(missing) > 0 && g.only.Covers(topic) {
+		if len(missing) > 0 && topics.Covers(topic) {
 			all = append(all, fmt.Sprintf("the assignment gives %s %s to no member", display.Name(topic), textfmt.Ranges(missing)))
 		}
 	}
-	if len(all) == 0 && len(owned) == 0 && !g.ledger.Ownership.LostAllTopics() {
+	hasLostAll := g.ledger != nil && g.ledger.Ownership.LostAllTopics()
+	if len(all) == 0 && len(owned) == 0 && !hasLostAll {
 		return []string{"no member owns a partition"}
 	}
 	return textfmt.Few(all, "topics")

@@ -124,11 +124,7 @@ func (g group) memberProcesses() map[string]bool {
 	return names
 }
 
-// isVacant reports whether a member is static and its client is gone.
-func (g group) isVacant(m groups.MemberState) bool {
-	c := g.clients.Client(m.ID)
-	return m.InstanceID != "" && (c == nil || !c.Link().Open || c.Abandoned())
-}
+func (g group) isVacant(m groups.MemberState) bool { return g.clients.Presence(m).IsVacant() }
 
 // testBlocksRebalance reports whether the group is in a rebalance that may need the test to finish.
 func (g group) testBlocksRebalance() bool {

@@ -16,7 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Only limits the checker's Lag, LagAtMost and Fetching to some topics, and returns the checker.
+// Only limits the checker's Lag, LagAtMost, Fetching and Balanced to some topics, and returns the checker.
 func (c *Checker) Only(topics ledger.Topics) *Checker {
 	c.only = topics
 	return c
@@ -36,7 +36,13 @@ func (c *Checker) invalidLimit(reads func(topic string) bool) string {
 	if c.only != nil && len(c.only) == 0 {
 		return call + " names no topic"
 	}
-	for _, topic := range c.only {
+	return c.unreadTopic(call, c.only, reads)
+}
+
+// unreadTopic describes the first of the topics that the group does not read, or returns "". call has
+// named them.
+func (c *Checker) unreadTopic(call string, topics []string, reads func(topic string) bool) string {
+	for _, topic := range topics {
 		if reads(topic) {
 			continue
 		}

@@ -26,7 +26,7 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 		m := &s.Members[i]
 		if model != nil && m.Protocol == groupstate.Classic {
 			if owned := model.Owned(m.ID); owned != nil {
-				m.Owned, m.Revoking = owned, difference(owned, m.Owned)
+				m.Owned, m.Revoking = owned, groupstate.Without(owned, m.Owned)
 				// A rebalance that interrupts another one discards the stored assignment.
 				if s.Protocol == groupstate.Classic && s.State != groupstate.Stable && len(m.Assignment) == 0 {
 					m.Revoking = nil
@@ -68,17 +68,4 @@ func Union(a, b map[string][]int32) map[string][]int32 {
 		}
 	}
 	return all
-}
-
-// difference returns the partitions of a that are not in b, whose lists are sorted.
-func difference(a, b map[string][]int32) map[string][]int32 {
-	rest := map[string][]int32{}
-	for topic, partitions := range a {
-		for _, p := range partitions {
-			if _, ok := slices.BinarySearch(b[topic], p); !ok {
-				rest[topic] = append(rest[topic], p)
-			}
-		}
-	}
-	return rest
 }

@@ -34,12 +34,14 @@ type Checker struct {
 	reactionLimit time.Duration
 	wakeUps       map[int64]bool // the timers that wakeAt has started
 	patterns      patterns
+	lastReasons   map[reasonsKey]lastReasons
 }
 
 // NewChecker returns a Checker for a wait that begins now. reactionLimit is how long it allows for
 // something that an application may or may not do.
 func NewChecker(b backend.Backend, scope string, reactionLimit time.Duration) *Checker {
 	c := &Checker{b: b, scope: scope, reactionLimit: reactionLimit, wakeUps: map[int64]bool{}}
+	c.lastReasons = map[reasonsKey]lastReasons{}
 	if e, ok := b.(backend.Embedded); ok {
 		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
 	}

@@ -51,7 +51,11 @@ func (g group) stable() (ok bool, saw string) {
 	if g.broker == nil {
 		return true, ""
 	}
-	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers(), g.pendingControls())
+	replaced := g.replacedMembers()
+	if len(replaced) == 0 { // an instance has rejoined the group with its first member
+		replaced = g.restartingMembers()
+	}
+	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), replaced, g.pendingControls())
 	for _, m := range g.Members {
 		// A fenced member keeps the group from being stable even if it is not about to rejoin.
 		if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, g.notRejoined(m)) {

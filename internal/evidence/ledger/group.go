@@ -17,6 +17,7 @@ type Group struct {
 	l        *Ledger
 	id       string
 	restored bool   // loaded from a data directory
+	used     bool   // see IsUsed
 	only     Topics // set in a view; see Only
 
 	accounts map[TopicPartition]*account
@@ -36,6 +37,7 @@ func newGroup(l *Ledger, id string) *Group {
 
 func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 	g.Ownership.Apply(e, from)
+	g.used = g.used || e.Member != ""
 	switch e.Kind {
 	case model.EventCommitted, model.EventOffsetsPending, model.EventOffsetsAborted,
 		model.EventOffsetsDeleted, model.EventOffsetsExpired:
@@ -45,6 +47,13 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 		g.reopenAccounts(e)
 	}
 }
+
+// NoteUse records that a client has committed or fetched the group's offsets.
+func (g *Group) NoteUse() { g.used = true }
+
+// IsUsed reports whether the group has had a member, or a client has committed or fetched its offsets. It
+// is false for a group that only the test has created.
+func (g *Group) IsUsed() bool { return g.used }
 
 func (g *Group) closeAccounts() {
 	for _, tp := range sortedPartitions(g.accounts) {

@@ -45,18 +45,28 @@ type Origin struct {
 	// Incidental means that the client may use another connection than Conn to join.
 	Incidental bool
 	Traits     clientprofile.Traits // of its join
+	// MalformedSubscription means that Kafka cannot decode the subscription in its join.
+	MalformedSubscription bool
 
 	isolation atomic.Uint32 // of the first fetch under its name
 }
 
 // Traits returns the traits with which a member's client joined, or none if they are unknown.
-func (g *Group) Traits(member string) clientprofile.Traits {
+func (g *Group) Traits(member string) clientprofile.Traits { return g.originOf(member).Traits }
+
+// HasMalformedSubscription reports whether a member has joined with a subscription that Kafka cannot decode.
+func (g *Group) HasMalformedSubscription(member string) bool {
+	return g.originOf(member).MalformedSubscription
+}
+
+// originOf returns an empty Origin if the member's is unknown.
+func (g *Group) originOf(member string) *Origin {
 	if client := g.Ownership.Client(member); client != nil {
 		if origin, ok := client.Origin.(*Origin); ok {
-			return origin.Traits
+			return origin
 		}
 	}
-	return 0
+	return &Origin{}
 }
 
 // Conn identifies a client connection. The zero value stands for a scripted member.

@@ -45,7 +45,8 @@ func (*world) Committed(string, TopicPartition) (int64, bool) { return 0, false 
 func (*world) HasMember(string, string) bool                  { return false }
 func (w *world) Topic(string) (ownership.TopicID, int32)      { return w.topic, 1 }
 func (*world) MetadataVersion() int64                         { return 0 }
-func (*world) Planned(string) []TopicPartition                { return nil }
+func (*world) Plan(string) map[string]map[string][]int32      { return nil }
+func (*world) IsAbsent(_, _, _ string) bool                   { return false }
 func (*world) AwaitsRevocation(string) bool                   { return false }
 func (*world) Record(*model.Event)                            {}
 func (*world) Wall() int64                                    { return 0 }

@@ -16,7 +16,7 @@ func (p *Partition) Restore(end int64) { p.restoredEnd = end }
 func (l *Ledger) Restore(s model.State, now time.Time) {
 	g, _ := l.Group(s.ID)
 	l.groups[s.ID] = g
-	g.restored = true
+	g.restored, g.used = true, true // a data directory does not say who has committed
 	g.Ownership.Restore(s, now)
 	for _, m := range s.Members {
 		for _, tp := range append(partitionsOf(m.Owned), partitionsOf(m.Revoking)...) {

@@ -53,7 +53,8 @@ func (g *Group) JoinAccepted(memberID, assignor string, now time.Time) {
 	if m == nil {
 		return
 	}
-	if m.protocol = assignor; isEager(assignor) {
+	m.protocol, m.isInRound = assignor, true
+	if isEager(assignor) {
 		cause := "the group changed to the eager assignor " + assignor
 		g.giveUp(m, m.held, g.loss(m, now, model.EventRevoked, cause), cause)
 	}

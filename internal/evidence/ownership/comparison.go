@@ -65,7 +65,7 @@ func (g *Group) assignorRan() {
 	if !g.consumer {
 		for _, m := range g.members {
 			g.expectAssignment(m)
-			m.returned = false
+			m.returned, m.isInRound = false, false
 		}
 	}
 }
@@ -78,8 +78,12 @@ func (g *Group) notePlan() {
 		return
 	}
 	c.planned = map[TopicPartition]bool{}
-	for _, tp := range g.env.Planned(g.id) {
-		c.planned[tp] = true
+	for _, assigned := range g.env.Plan(g.id) {
+		for topic, indexes := range assigned {
+			for _, index := range indexes {
+				c.planned[TopicPartition{topic, index}] = true
+			}
+		}
 	}
 }
 

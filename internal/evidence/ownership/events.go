@@ -58,6 +58,9 @@ func (g *Group) Apply(e *model.Event, from *Sender) {
 	}
 	g.follow(e)
 	g.env.Record(e)
+	if e.Kind == model.EventStable {
+		g.applyPlan(e.At)
+	}
 }
 
 // follow updates the group's protocol and the comparison from a group-level event.

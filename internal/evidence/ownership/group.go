@@ -32,14 +32,15 @@ type Group struct {
 
 // member is one entry in the group's membership. It outlives its client if it is static.
 type member struct {
-	client   *Client
-	restored *Client // the stored client, if the member came from a data directory
-	instance string
-	epoch    int32
-	classic  bool
-	protocol string // the assignor of a classic client's latest JoinGroup response
-	gone     bool   // it has left or was removed
-	fenced   *loss  // set from a fenced request until the client rejoins or a heartbeat succeeds
+	client    *Client
+	restored  *Client // the stored client, if the member came from a data directory
+	instance  string
+	epoch     int32
+	classic   bool
+	protocol  string // the assignor of a classic client's latest JoinGroup response
+	isInRound bool   // it has got a JoinGroup response since the latest classic assignor run
+	gone      bool   // it has left or was removed
+	fenced    *loss  // set from a fenced request until the client rejoins or a heartbeat succeeds
 
 	subscription subscription
 	returned     bool         // it is static, and has got a new client since the latest classic assignor run
@@ -104,16 +105,25 @@ func (g *Group) acquire(m *member, p *partition, since Stamp, at time.Time) {
 	}
 	p.reserved = nil
 	delete(m.reserved, p)
-	if show := g.env.Show; len(p.holdings) > 0 && g.exists(p) {
-		for _, other := range p.holdings {
-			g.observer.DoubleOwner(at, m.client.ClientID, fmt.Sprintf(
-				"%s-%d was given to %s (%s) while %s (%s) still owned it", show(p.topic.name), p.index,
-				show(m.name()), show(m.client.Member), show(other.Name()), show(other.Member)))
+	for _, other := range slices.Clone(p.holdings) {
+		switch {
+		case g.isAbsent(other.member): // it has stopped since the assignment was stored
+			g.takeFromAbsent(other.member, []*partition{p}, at)
+		case other.rival != m:
+			g.reportDoubleOwner(p, m, other, at)
 		}
 	}
 	h := &Holding{Client: m.client, Since: since, member: m}
 	m.held[p], p.holdings = h, append(p.holdings, h)
 	g.endInterruption(p, m, at)
+}
+
+func (g *Group) reportDoubleOwner(p *partition, to *member, from *Holding, at time.Time) {
+	if show := g.env.Show; g.exists(p) {
+		g.observer.DoubleOwner(at, to.client.ClientID, fmt.Sprintf(
+			"%s-%d was given to %s (%s) while %s (%s) still owned it", show(p.topic.name), p.index,
+			show(to.name()), show(to.client.Member), show(from.Name()), show(from.Member)))
+	}
 }
 
 // release ends the ownership of the member's client. It leaves the partition without an owner,

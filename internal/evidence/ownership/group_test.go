@@ -166,9 +166,7 @@ func TestSecondRoundAllowsMoreMovesOnlyForPartitionsThatTheFirstLacked(t *testin
 	t.Parallel()
 	for known, want := range map[int32]int{6: 0, 4: 1} {
 		w := newWorld()
-		for p := range known {
-			w.planned = append(w.planned, TopicPartition{"orders", p})
-		}
+		w.plan = map[string]map[string][]int32{"any": {"orders": []int32{0, 1, 2, 3, 4, 5}[:known]}}
 		w.play(story(
 			model.Event{Kind: model.EventJoined, Member: "a"},
 			model.Event{Kind: model.EventJoined, Member: "b"},

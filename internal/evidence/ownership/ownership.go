@@ -33,7 +33,11 @@
 //   - it acknowledges a revocation (KIP-848), or sends a JoinGroup request without it (classic);
 //   - its member leaves or is removed;
 //   - its process is replaced, or leaves as a static member that intends to return;
+//   - it has stopped as a static classic member, and a rebalance has taken the partition from it;
 //   - the topic is deleted.
+//
+// A cooperative assignment that gives away a partition which a member has just claimed is a double
+// owner, even if that member releases it before the other acquires it.
 //
 // Partitions belong to a topic ID, so a recreated topic has no history. A classic client knows only
 // names. It therefore acquires the partitions of a new topic whose name it still holds.
@@ -94,6 +98,7 @@ type Holding struct {
 	*Client
 	Since  Stamp
 	member *member
+	rival  *member // an assignment has given it the partition, and that was reported as a double owner
 }
 
 // Name returns the instance ID, client ID or member ID of the holder.
@@ -109,8 +114,10 @@ type Env interface {
 	HasMember(group, member string) bool
 	// AwaitsRevocation reports whether a classic member claims partitions that it must give up.
 	AwaitsRevocation(group string) bool
-	// Planned returns the partitions in the stored assignment of a classic group's leader.
-	Planned(group string) []TopicPartition
+	// Plan returns the stored assignment of a classic group's leader, by member ID and topic.
+	Plan(group string) map[string]map[string][]int32
+	// IsAbsent reports whether the client of a static classic member has stopped.
+	IsAbsent(group, member, instance string) bool
 	// Record adds an event to the group's history.
 	Record(e *model.Event)
 	// Show makes a name that a client chose safe to print.

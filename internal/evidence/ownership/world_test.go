@@ -13,7 +13,8 @@ type world struct {
 	*Group
 	topics  map[string]TopicID
 	known   map[string]bool // the members that the coordinator has after a reload or a static leave
-	planned []TopicPartition
+	plan    map[string]map[string][]int32
+	absent  string
 	history []model.Event
 	doubles []string
 	seq     uint64
@@ -33,7 +34,8 @@ func (w *world) Topic(name string) (TopicID, int32) {
 }
 
 func (w *world) HasMember(_, member string) bool            { return w.known[member] }
-func (w *world) Planned(string) []TopicPartition            { return w.planned }
+func (w *world) Plan(string) map[string]map[string][]int32  { return w.plan }
+func (w *world) IsAbsent(_, member, _ string) bool          { return member == w.absent }
 func (w *world) Record(e *model.Event)                      { w.history = append(w.history, *e) }
 func (w *world) DoubleOwner(_ time.Time, _, text string)    { w.doubles = append(w.doubles, text) }
 func (*world) MetadataVersion() int64                       { return 0 }

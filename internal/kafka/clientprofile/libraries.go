@@ -8,7 +8,7 @@ import (
 )
 
 // Traits is a set of client behaviors that the broker allows for.
-type Traits uint16
+type Traits uint32
 
 const (
 	// RandomMemberID means that the member's ID differs from run to run. Scripted members and
@@ -41,6 +41,13 @@ const (
 	// RedialsKilledCoordinator means that its KIP-848 heartbeats look for another coordinator only
 	// after its metadata has lost the old one.
 	RedialsKilledCoordinator
+	// RejoinsAfterFence means that a static classic member joins again after FENCED_INSTANCE_ID.
+	RejoinsAfterFence
+	// ChecksSkippedAssignment means that a restarted static leader computes an assignment although it is
+	// told not to, and joins again if its own part differs from the stored one.
+	ChecksSkippedAssignment
+	// OmitsOwnedPartitions means that its subscription has version 1, and ends before that version's field.
+	OmitsOwnedPartitions
 	// alwaysFetchesAgain means that the library has no call for a single fetch.
 	alwaysFetchesAgain
 	// asksForSessionByDefault means that even a single fetch asks for a fetch session.
@@ -76,6 +83,8 @@ var AnyNamed = Library{Name: "any named client", Evidence: []Evidence{
 var Libraries = []Library{
 	{"franz-go", "1.22.5", []string{"kgo"}, franzSettings, []Evidence{
 		{RedialsKilledCoordinator, "TestFastForwardKeepsReconnectingClients"},
+		{RejoinsAfterFence, "TestAwaitStableWaitsForAFencedStaticMember"},
+		{ChecksSkippedAssignment, "TestAwaitStableWaitsForARestartedStaticLeader"},
 	}},
 	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, nil},
 	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
@@ -90,6 +99,7 @@ var Libraries = []Library{
 	}},
 	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},
+		{RejoinsAfterFence, "TestAwaitStableWaitsForAFencedStaticMember"},
 		{asksForSessionByDefault, "TestShortcutsChangeNoResult"},
 	}},
 
@@ -100,6 +110,7 @@ var Libraries = []Library{
 		{CommitsMovedPartitions, "TestKafkaGoCommitsAPartitionThatHasMoved"},
 		{IgnoresNewTopics, "TestKafkaGoThatJoinsBeforeItsTopicIsDiagnosed"},
 		{EndsFetchesToRejoin, "TestFastForwardKeepsReconnectingClients"},
+		{OmitsOwnedPartitions, "TestKafkaGoInAMigrationIsDiagnosed"},
 	}},
 	{"KafkaJS", "2.2.4", nil, kafkaJSSettings, nil}, // it accepts MEMBER_ID_REQUIRED only once
 	{"aiokafka", "0.14.0", nil, pythonSettings, nil},

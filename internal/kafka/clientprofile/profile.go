@@ -63,7 +63,7 @@ func (p *Profile) Traits(req kmsg.Request) Traits {
 		t &^= RetriesMemberIDRequired
 	}
 	if joinVersion < firstReaderJoin || joinVersion > lastReaderJoin {
-		t &^= CommitsMovedPartitions | IgnoresNewTopics | EndsFetchesToRejoin
+		t &^= CommitsMovedPartitions | IgnoresNewTopics | EndsFetchesToRejoin | OmitsOwnedPartitions
 	}
 	return t
 }

@@ -18,11 +18,11 @@ func TestTraitsOfSoftware(t *testing.T) {
 		want          Traits
 	}{
 		{"", "", DisconnectsToRejoin},
-		{"kgo", "1", other | RedialsKilledCoordinator},
+		{"kgo", "1", other | RedialsKilledCoordinator | RejoinsAfterFence | ChecksSkippedAssignment},
 		{"kafka-python", "1", other},
 		{"aiokafka", "1", other},
 		{"billing", "1", other},
-		{"sarama", "1", other | SharesBrokerLock | asksForSessionByDefault},
+		{"sarama", "1", other | SharesBrokerLock | RejoinsAfterFence | asksForSessionByDefault},
 		{"Apache-Kafka-Java", "1", java},
 		{"apache-kafka-java", "like-librdkafka", java},
 		{"librdkafka", "1", rd},
@@ -43,7 +43,7 @@ func TestTraitsOfJoinDependOnItsVersion(t *testing.T) {
 	named.Identify("kgo", "1")
 	for v := range int16(10) {
 		join := &kmsg.JoinGroupRequest{Version: v}
-		for _, trait := range []Traits{CommitsMovedPartitions, IgnoresNewTopics, EndsFetchesToRejoin} {
+		for _, trait := range []Traits{CommitsMovedPartitions, IgnoresNewTopics, EndsFetchesToRejoin, OmitsOwnedPartitions} {
 			assert.Equal(t, v == 1 || v == 2, anonymous.Traits(join).Has(trait), "v%d", v)
 			assert.False(t, named.Traits(join).Has(trait), "v%d", v)
 		}
