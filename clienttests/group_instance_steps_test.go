@@ -357,8 +357,8 @@ func TestInstancesOfTwoGroupsInASecureScope(t *testing.T) {
 		for _, g := range both {
 			g.AwaitStable(t, 2)
 			g.RequireAssignment(t, fakekafka.Assignment{"b": {"orders": {0, 1, 2, 3}}})
-			// kafka-go can join again while it closes, and no leave is deferred during a join.
-			if hasRejoined := c.name == "kafka-go" && countEvents(g, groups.EventRevoked, "a") > 0; !hasRejoined {
+			// A kafka-go leader can start a rebalance while it closes, and no leave is deferred during one.
+			if hasRejoined := c.name == "kafka-go" && strings.Contains(g.Timeline(), "the leader, joined again"); !hasRejoined {
 				require.Contains(t, g.Timeline(), "its leave waits")
 			}
 			g.Only("orders").AwaitLag(t, 0)

@@ -38,7 +38,15 @@ type memberSpec struct {
 	id, group, topic string
 	opts             []fakekafka.ClientOption
 	transactionalID  string // for launchTransactional
+
+	// These fields are optional, and only the Go clients use them.
+	moreTopics         []string
+	instanceID         string        // kafka-go has no static members
+	session, rebalance time.Duration // the timeouts
+	onRevoke           func()        // kafka-go has no callbacks
 }
+
+func (m memberSpec) topics() []string { return append([]string{m.topic}, m.moreTopics...) }
 
 // defaultID returns the client ID of an instance's i-th member, if the application sets none. Java
 // numbers its consumers, and the other libraries give all clients the same ID.
@@ -98,7 +106,16 @@ func (w *worker) repeatUntilClosed(step func(context.Context) error, stop func()
 
 func launchFranz(strategy ...kgo.Opt) launcher {
 	return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
-		opts := append(kgotest.Opts(target, m.id, m.opts...), kgo.ConsumerGroup(m.group), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit())
+		opts := append(kgotest.Opts(target, m.id, m.opts...), kgo.ConsumerGroup(m.group), kgo.ConsumeTopics(m.topics()...), kgo.DisableAutoCommit())
+		if m.instanceID != "" {
+			opts = append(opts, kgo.InstanceID(m.instanceID))
+		}
+		if m.session > 0 {
+			opts = append(opts, kgo.SessionTimeout(m.session), kgo.RebalanceTimeout(m.rebalance))
+		}
+		if m.onRevoke != nil {
+			opts = append(opts, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) { m.onRevoke() }))
+		}
 		cl, err := kgo.NewClient(append(opts, strategy...)...)
 		require.NoError(t, err)
 		return newWorker().repeatUntilClosed(func(ctx context.Context) error {
@@ -114,16 +131,33 @@ func launchFranz(strategy ...kgo.Opt) launcher {
 func launchSarama(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
 	config := sarama.NewConfig()
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
-	group, err := sarama.NewConsumerGroup(saramatest.Configure(target, m.id, config, m.opts...), m.group, config)
+	addrs := saramatest.Configure(target, m.id, config, m.opts...)
+	config.Consumer.Group.InstanceId = m.instanceID
+	if m.session > 0 {
+		config.Consumer.Group.Session.Timeout, config.Consumer.Group.Rebalance.Timeout = m.session, m.rebalance
+	}
+	group, err := sarama.NewConsumerGroup(addrs, m.group, config)
 	require.NoError(t, err)
 	w := newWorker()
 	return w.repeatUntilClosed(func(ctx context.Context) error {
-		return group.Consume(ctx, []string{m.topic}, watchingHandler{w, m.topic})
+		return group.Consume(ctx, m.topics(), revokingHandler{watchingHandler{w, m.topic}, m.onRevoke})
 	}, group.Close)
 }
 
+type revokingHandler struct {
+	watchingHandler
+	onRevoke func() // may be nil
+}
+
+func (h revokingHandler) Cleanup(s sarama.ConsumerGroupSession) error {
+	if h.onRevoke != nil {
+		h.onRevoke()
+	}
+	return h.watchingHandler.Cleanup(s)
+}
+
 func launchKafkaGo(_ *testing.T, target fakekafka.Target, m memberSpec) *worker {
-	config := kafkago.ReaderConfig{GroupID: m.group, Topic: m.topic}
+	config := kafkago.ReaderConfig{GroupID: m.group, GroupTopics: m.topics(), SessionTimeout: m.session, RebalanceTimeout: m.rebalance}
 	if len(m.opts) == 0 {
 		config.JoinGroupBackoff = 100 * time.Millisecond // a removed reader would wait 5 s
 	}

@@ -142,3 +142,9 @@ func closeWhenQuiet(t *testing.T, w *worker, closeConsumer func() error) error {
 		return nil
 	}
 }
+
+func TestKafkaGoBesideALibrdkafkaLeaderIsDiagnosed(t *testing.T) {
+	t.Parallel()
+	k := twoLibraries(t, "librdkafka range", "kafka-go")
+	requireNamed(t, k, `member second of group "billing" has no partitions: it sends `+kafkaGoSubscription)
+}

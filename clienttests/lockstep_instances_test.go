@@ -171,13 +171,16 @@ func (r *matrixRun) stopInstances() {
 // during a rebalance.
 func playInstances(t *testing.T, clients []matrixClient, network string, runs, seats int) {
 	onSockets, scenarios := network != "bubble", instanceScenarios
-	if onSockets && runs <= 2 { // at default timers, the others would add minutes to a default run
+	if onSockets && !isSoak() { // at default timers, the others would add minutes to a default run
 		scenarios = map[string]func(*matrixRun){"scale in": scenarios["scale in"]}
 	}
 	m := newMatrix(seats)
 	m.slowSeats = m.seats
 	for _, c := range clients {
-		m.add(t, c, network, runs, withInstances(scenarios, 3, onSockets))
+		isGoClient := slices.ContainsFunc(goMatrixClients(), func(other matrixClient) bool { return other.name == c.name })
+		if !onSockets || !isGoClient || isSoak() {
+			m.add(t, c, network, runs, withInstances(scenarios, 3, onSockets))
+		}
 	}
 	m.cells.Wait()
 	// These run apart, because FastForward gives a transaction only one second.

@@ -19,6 +19,9 @@ import (
 
 var lockstepRuns = flag.Int("lockstep-runs", 2, "runs of each cell of the lockstep matrix; Java gets a fifth, or two fifths with instances, and at least 2")
 
+// isSoak reports whether the run includes the cells that TestRandomLockstep covers, and the slow ones.
+func isSoak() bool { return *lockstepRuns > 2 }
+
 const matrixPartitions = 12
 
 // matrixRun is one run of a scenario with one client.
@@ -154,24 +157,6 @@ func (r *matrixRun) events(kinds ...groups.EventKind) (n int) {
 	return n
 }
 
-// rejoinedWhileStable reports whether a member has given up its partitions to join a stable group. Any
-// kafka-go member can do that while it closes. A follower starts no rebalance, but no leave is deferred
-// until it has synced.
-func (r *matrixRun) rejoinedWhileStable() bool {
-	stable := false
-	for _, e := range r.g.History() {
-		switch {
-		case e.Kind == groups.EventStable:
-			stable = true
-		case e.Kind == groups.EventRebalance:
-			stable = false
-		case e.Kind == groups.EventRevoked && stable:
-			return true
-		}
-	}
-	return false
-}
-
 // await waits for exactly these members or instances, and adds the group's state to the result.
 func (r *matrixRun) await(ids ...string) {
 	r.t.Helper()
@@ -202,11 +187,10 @@ func (r *matrixRun) await(ids ...string) {
 		others := slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool {
 			return e.Kind != groups.EventRebalance || strings.HasSuffix(e.Cause, "the leader, joined again")
 		})
-		rejoined := len(others) < r.events(groups.EventRebalance) || r.rejoinedWhileStable()
-		switch {
+		switch rejoined := len(others) < r.events(groups.EventRebalance); {
 		case r.size == 1:
 			fmt.Fprintf(&r.result, "%d rebalances for a join or leave\n", len(others))
-		case !rejoined: // otherwise that join may have separated the leaves of its instance
+		case !rejoined: // otherwise the leader's rebalance may have separated the leaves of its instance
 			require.Len(r.t, others, 1+r.steps)
 		}
 		return
@@ -288,7 +272,9 @@ func TestLockstepMatrix(t *testing.T) {
 	embeddedOnly(t)
 	m := newMatrix(8)
 	for _, client := range goMatrixClients() {
-		m.add(t, client, "loopback", *lockstepRuns, matrixScenarios)
+		if isSoak() {
+			m.add(t, client, "loopback", *lockstepRuns, matrixScenarios)
+		}
 		m.add(t, client, "bubble", *lockstepRuns, matrixScenarios)
 	}
 	for _, client := range librdkafkaMatrixClients() {

@@ -1,0 +1,279 @@
+package clienttests
+
+import (
+	"slices"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// scriptStep is one action of a random script. It gets a random instance, and a wait for all instances
+// follows it.
+type scriptStep struct {
+	name    string
+	applies func(*scriptRun) bool
+	play    func(*scriptRun, *scriptInstance)
+}
+
+// A script keeps its group between these sizes.
+const fewestInstances, mostMembers = 2, 6
+
+func (r *scriptRun) drawStep() scriptStep {
+	if len(r.instances) < fewestInstances {
+		return startStep
+	}
+	if r.members() > mostMembers {
+		return stopStep
+	}
+	return choose(r.random, slices.DeleteFunc(slices.Clone(scriptSteps), func(s scriptStep) bool { return !s.applies(r) })...)
+}
+
+func always(*scriptRun) bool             { return true }
+func ifStatic(r *scriptRun) bool         { return r.static }
+func ifSupervised(r *scriptRun) bool     { return r.supervised }
+func ifSeveralBrokers(r *scriptRun) bool { return r.brokers > 1 }
+func ifMigrates(r *scriptRun) bool       { return r.migrates }
+func ifRoundCanEndEarly(r *scriptRun) bool {
+	return r.static && r.session > 2*r.rebalance && r.g.State().Protocol == "classic"
+}
+
+var (
+	startStep = scriptStep{"start", always, func(r *scriptRun, _ *scriptInstance) { r.start() }}
+	stopStep  = scriptStep{"stop", always, (*scriptRun).remove}
+)
+
+var scriptSteps = []scriptStep{
+	startStep,
+	stopStep,
+	{"restart", always, (*scriptRun).restart},
+	{"replace", always, func(r *scriptRun, in *scriptInstance) {
+		r.remove(in)
+		r.start()
+	}},
+	{"crash", ifSupervised, func(r *scriptRun, in *scriptInstance) {
+		r.prepareExpiry()
+		in.app.Crash()
+		delete(r.instances, in.name)
+		r.expire()
+	}},
+	{"crash and restart", ifSupervised, func(_ *scriptRun, in *scriptInstance) {
+		in.app.Crash()
+		in.app.Restart()
+	}},
+	{"evict", always, (*scriptRun).evict},
+	{"fence", always, (*scriptRun).fence},
+	{"pause", always, func(r *scriptRun, in *scriptInstance) {
+		r.prepareExpiry()
+		member := r.g.Member(in.clientID())
+		member.Pause()
+		r.expire()
+		r.settle(in)
+		member.Resume()
+	}},
+	{"rebalance", always, func(r *scriptRun, _ *scriptInstance) { r.g.Rebalance() }},
+	{"skip time", always, func(r *scriptRun, _ *scriptInstance) { r.expire() }},
+	{"produce", always, func(r *scriptRun, _ *scriptInstance) {
+		for p := range int32(matrixPartitions) {
+			r.k.Topic("orders").Produce(fakekafka.V("order").On(p))
+		}
+		r.g.AwaitLag(r.t, 0)
+	}},
+	{"reject a commit", func(r *scriptRun) bool { return slices.Max(r.sizes) == 1 }, (*scriptRun).rejectCommit},
+	{"begin lockstep again", always, func(r *scriptRun, _ *scriptInstance) {
+		r.k.ReleaseAll()
+		r.g.Lockstep()
+		r.g.LeaveTogether()
+	}},
+
+	{"expect", always, func(r *scriptRun, _ *scriptInstance) { r.enter(r.start()) }},
+	{"admit the later of two", always, func(r *scriptRun, _ *scriptInstance) {
+		early, late := r.start(), r.start()
+		r.g.Admit(late.clientID())
+		r.settle(early)
+	}},
+	{"admit in place of an evicted one", always, func(r *scriptRun, in *scriptInstance) {
+		r.evict(in)
+		r.g.Admit(r.start().clientID())
+		r.settle(in)
+	}},
+
+	{"short downtime", ifStatic, func(r *scriptRun, in *scriptInstance) {
+		r.stop(in)
+		r.k.FastForward(5 * time.Second)
+		r.startAgain(in)
+	}},
+	{"grow during a downtime", ifStatic, func(r *scriptRun, in *scriptInstance) {
+		r.stop(in)
+		r.enter(r.start())
+		r.startAgain(in)
+	}},
+	{"grow during a restart", func(r *scriptRun) bool { return r.static && r.supervised }, func(r *scriptRun, in *scriptInstance) {
+		r.restart(in)
+		r.start()
+	}},
+	{"grow before an expiry", ifStatic, func(r *scriptRun, in *scriptInstance) {
+		r.stop(in)
+		r.enter(r.start())
+		delete(r.instances, in.name)
+		r.expire()
+	}},
+	{"end a round in a downtime", ifRoundCanEndEarly, func(r *scriptRun, in *scriptInstance) {
+		r.stop(in)
+		r.g.Rebalance()
+		r.k.FastForward(r.rebalance + time.Second)
+		r.requireCorrectClients()
+		r.startAgain(in)
+	}},
+
+	{"migrate", ifMigrates, (*scriptRun).migrate},
+	{"migrate while one is evicted", ifMigrates, func(r *scriptRun, in *scriptInstance) {
+		other := r.start()
+		r.settle()
+		r.evict(other)
+		r.g.Admit(r.migrateBeside(in, other))
+		r.settle(other)
+	}},
+
+	{"reload the coordinator", always, func(r *scriptRun, _ *scriptInstance) {
+		r.prepareCoordinatorFault()
+		r.g.ReloadCoordinator()
+	}},
+	{"move the coordinator", ifSeveralBrokers, func(r *scriptRun, _ *scriptInstance) { r.moveCoordinator() }},
+	{"move it while one is evicted", ifSeveralBrokers, func(r *scriptRun, in *scriptInstance) {
+		r.evict(in)
+		r.moveCoordinator()
+		r.settle(in)
+	}},
+	{"restart a broker", ifSeveralBrokers, func(r *scriptRun, _ *scriptInstance) {
+		r.prepareCoordinatorFault()
+		r.k.Broker(1 + r.random.IntN(r.brokers)).Restart()
+	}},
+}
+
+// expire skips enough time for Kafka to remove any member that is silent. Each of two rounds can end
+// without a static member, which then has a rebalance timeout to sync.
+func (r *scriptRun) expire() { r.k.FastForward(max(r.session, 3*r.rebalance) + time.Minute) }
+
+// stop closes the clients of an instance. Static members stay in the group.
+func (r *scriptRun) stop(in *scriptInstance) {
+	r.mayAddRebalance = rejoinWhileClosing.applies(r.deployment)
+	if in.app == nil {
+		in.close()
+		return
+	}
+	require.NoError(r.t, in.app.Stop())
+}
+
+// remove stops an instance for good.
+func (r *scriptRun) remove(in *scriptInstance) {
+	r.stop(in)
+	delete(r.instances, in.name)
+	if r.static {
+		r.expire()
+	}
+}
+
+// startAgain starts an instance that has stopped.
+func (r *scriptRun) startAgain(in *scriptInstance) {
+	if in.app != nil {
+		require.NoError(r.t, in.app.Restart())
+		return
+	}
+	r.startPlain(in)
+	if r.static { // no wait knows that a plain client is about to replace a member
+		r.poll("the replacement of "+in.name, func(s fakekafka.GroupState) bool {
+			return slices.ContainsFunc(s.Members, func(m fakekafka.MemberState) bool { return m.ClientID == in.clientID() })
+		})
+	}
+}
+
+func (r *scriptRun) restart(in *scriptInstance) {
+	r.mayAddRebalance = rejoinWhileClosing.applies(r.deployment)
+	if in.app == nil {
+		r.stop(in)
+	}
+	r.startAgain(in)
+}
+
+func (r *scriptRun) evict(in *scriptInstance) {
+	r.g.Member(in.clientID()).Evict()
+	r.settle(in)
+}
+
+func (r *scriptRun) fence(in *scriptInstance) {
+	fenced := countAll(r.g, groups.EventFenced)
+	r.g.Member(in.clientID()).Fence()
+	if r.static && in.client.name == kip848Client { // it cannot rejoin
+		r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
+		r.restart(in)
+	}
+}
+
+// rejectCommit evicts a member whose commit is held.
+func (r *scriptRun) rejectCommit(in *scriptInstance) {
+	owned := r.g.Assignment()[in.clientID()]["orders"]
+	if len(owned) == 0 {
+		return
+	}
+	r.g.AwaitFetching(r.t)
+	commit := r.g.Hold(fakekafka.Commit)
+	r.k.Topic("orders").Produce(fakekafka.V("order").On(owned[0]))
+	commit.Await(r.t)
+	r.g.Member(in.clientID()).Evict()
+	commit.Release()
+	r.settle(in)
+	r.g.AwaitLag(r.t, 0)
+}
+
+// enter admits a new instance, and does not wait for the end of its rebalance.
+func (r *scriptRun) enter(in *scriptInstance) {
+	n := r.members()
+	r.g.ExpectMembers(n)
+	r.poll("the admission of "+in.name, func(s fakekafka.GroupState) bool { return len(s.Members) >= n })
+}
+
+func (r *scriptRun) migrate(in *scriptInstance) { r.migrateBeside(in) }
+
+// migrateBeside restarts an instance with the other protocol, and returns its client ID.
+func (r *scriptRun) migrateBeside(in *scriptInstance, absent ...*scriptInstance) string {
+	r.remove(in)
+	r.settle(absent...)
+	r.instances[in.name] = in
+	r.switchProtocol(in)
+	if in.app == nil {
+		r.startPlain(in)
+	} else {
+		r.startAgain(in)
+	}
+	return in.clientID()
+}
+
+func (r *scriptRun) moveCoordinator() {
+	r.prepareCoordinatorFault()
+	r.g.MoveCoordinator(1 + r.g.Coordinator()%r.brokers)
+}
+
+func (r *scriptRun) prepareExpiry() {
+	if slowRejoin.applies(r.deployment) {
+		r.g.AwaitFetching(r.t)
+	}
+}
+
+func (r *scriptRun) prepareCoordinatorFault() {
+	if faultBeforeOffsets.applies(r.deployment) {
+		r.g.AwaitFetching(r.t)
+	}
+}
+
+// poll waits for a state of the group that no wait offers.
+func (r *scriptRun) poll(wanted string, holds func(fakekafka.GroupState) bool) {
+	r.t.Helper()
+	for began := time.Now(); !holds(r.g.State()); time.Sleep(100 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			r.t.Fatalf("wanted %s\n%s", wanted, r.g.Timeline())
+		}
+	}
+}
