@@ -123,7 +123,7 @@ var scriptSteps = []scriptStep{
 	{"end a round in a downtime", ifRoundCanEndEarly, func(r *scriptRun, in *scriptInstance) {
 		r.stop(in)
 		r.g.Rebalance()
-		r.k.FastForward(r.rebalance + time.Second)
+		r.k.FastForward(r.rebalance + 10*time.Second) // the skip must also cover the slowest SyncGroup
 		r.requireCorrectClients()
 		r.startAgain(in)
 	}},
