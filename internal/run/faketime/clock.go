@@ -55,13 +55,14 @@ var clock struct {
 	paces      map[*pace]bool
 	sockets    socketTable
 	flights    flights
-	monitor    monitor
+
+	preemptions int64 // of all threads; see awaitPreemptedThreads
 }
 
 func init() {
 	useOneProcessor()
 	ballast = make([]byte, ballastSize)
-	clock.paces, clock.monitor = map[*pace]bool{}, findMonitor()
+	clock.paces = map[*pace]bool{}
 	clock.real.due = map[*func()]time.Duration{}
 	clock.sockets.seen, clock.sockets.unpaced = map[string]Mark{}, map[string]Mark{}
 	clock.tick = time.AfterFunc(idleStep, tick) // the first timer also creates the poller
@@ -109,7 +110,7 @@ func tick() {
 	case len(clock.paces) > 0: // the server may wait for a lock whose holder sleeps, so the clock must move
 		step = min(max(awaitNetwork(), minStep), maxStep)
 	default:
-		clock.monitor.await()
+		awaitPreemptedThreads()
 	}
 	scheduleTick(step)
 }
