@@ -36,6 +36,7 @@ type scriptRun struct {
 	firstRow                  int // of the step's timeline
 	rebalances, interruptions int // at the last checkpoint
 	mayAddRebalance           bool
+	mustReconnect             bool // the step has had a fault of the coordinator
 	checkpoints               []checkpoint
 }
 
@@ -83,6 +84,7 @@ func playScript(t *testing.T, seed int, delays *delays) []checkpoint {
 		r.step, r.firstRow = fmt.Sprintf("%d, %s (%s)", number, step.name, in.name), len(r.timelineRows())-1
 		step.play(r, in)
 		r.settle()
+		r.awaitReconnects()
 	}
 	return r.checkpoints
 }

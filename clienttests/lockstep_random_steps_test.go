@@ -263,9 +263,22 @@ func (r *scriptRun) prepareExpiry() {
 }
 
 func (r *scriptRun) prepareCoordinatorFault() {
+	r.mustReconnect = slowReconnect.applies(r.deployment)
 	if faultBeforeOffsets.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
 	}
+}
+
+// awaitReconnects waits until each member has renewed its session after a fault of its coordinator. The
+// run without delays does not wait, so it still tests a FastForward directly after the fault.
+func (r *scriptRun) awaitReconnects() {
+	if r.mustReconnect && r.delays != nil {
+		since := r.k.Now()
+		r.poll("a heartbeat of each member", func(s fakekafka.GroupState) bool {
+			return !slices.ContainsFunc(s.Members, func(m fakekafka.MemberState) bool { return !m.LastHeartbeat.After(since) })
+		})
+	}
+	r.mustReconnect = false
 }
 
 // poll waits for a state of the group that no wait offers.

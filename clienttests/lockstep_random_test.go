@@ -86,6 +86,7 @@ const (
 	faultBeforeOffsets      exclusion = "if the coordinator fails before they have fetched their offsets"
 	timeoutsEndTogether     exclusion = "its session ends within seconds of the rebalance timeout"
 	slowRejoin              exclusion = "needs more than 6 s to rejoin"
+	slowReconnect           exclusion = "needs more than 6 s to reconnect"
 	rejoinWhileClosing      exclusion = "can rejoin while it closes"
 )
 
@@ -96,6 +97,8 @@ func (e exclusion) applies(d deployment) bool {
 		return d.client.name == "franz-go cooperative-sticky"
 	case timeoutsEndTogether:
 		return d.session > d.rebalance && d.session < d.rebalance+30*time.Second
+	case slowReconnect:
+		return true
 	case faultBeforeOffsets:
 		return d.client.name == "sarama" || d.client.name == "kafka-go"
 	}
@@ -107,7 +110,7 @@ func TestExclusionsOfRandomScriptsAreDocumented(t *testing.T) {
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "### What can still vary")
 	section, _, _ = strings.Cut(section, "\n#")
-	for _, e := range []exclusion{stickyWithSeveralTopics, faultBeforeOffsets, timeoutsEndTogether, slowRejoin, rejoinWhileClosing} {
+	for _, e := range []exclusion{stickyWithSeveralTopics, faultBeforeOffsets, timeoutsEndTogether, slowRejoin, slowReconnect, rejoinWhileClosing} {
 		require.Contains(t, section, string(e))
 	}
 }

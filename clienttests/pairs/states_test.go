@@ -57,6 +57,18 @@ var states = []state{
 			w.hold(w.k.On(fk.Produce).From(name).Hold(), func() { w.write(name) })
 		}
 	}},
+	{"join", "", facts{holds: 1}, func(w *world) {
+		w.hold(w.g.Hold(fk.Join), func() { w.must(w.g.Member("a").Evict()) })
+	}},
+	{"leave", "", facts{holds: 1}, func(w *world) {
+		w.hold(w.g.Hold(fk.Leave), func() { w.running.Go(func() { _ = w.b.Stop() }) })
+		w.size, w.sizeWithoutA = 1, 0
+	}},
+	{"revocation", "kip848", facts{holds: 1}, func(w *world) {
+		w.must(w.b.Stop())
+		w.must(w.wait(func(ctx context.Context) error { return w.g.Stable(ctx, 1) }))
+		w.hold(w.g.Hold(fk.RevokeAck), func() { w.must(w.b.Restart()) })
+	}},
 	{"sync", "classic", facts{holds: 1}, func(w *world) { w.hold(w.g.Hold(fk.Sync), w.rebalance) }},
 	{"beat", "kip848", facts{holds: 1}, func(w *world) { w.hold(w.g.Hold(fk.Beat), func() { time.Sleep(6 * interval) }) }},
 	{"reply", "kip848", facts{holds: 1}, func(w *world) { w.hold(w.k.On(fk.OffsetCommit).HoldReply(), w.commit) }},

@@ -35,12 +35,14 @@ type world struct {
 	k        *fk.Cluster
 	g        *fk.Group
 	orders   *fk.TopicHandle
-	a        *fk.App
+	a, b     *fk.App
 	rule     *fk.FaultRule
 	holds    []*fk.Hold
 	size     int // the number of members that AwaitStable expects
 	paused   bool
 	secured  bool
+
+	sizeWithoutA int
 
 	clients sync.Map // the current *kgo.Client of each instance
 	running sync.WaitGroup
@@ -59,7 +61,7 @@ func newWorld(t *testing.T, p protocol, f facts) *world {
 	}
 	k, err := fk.New(options...)
 	require.NoError(t, err)
-	w := &world{t: t, protocol: p, k: k, g: k.Group("billing"), orders: k.Topic("orders"), size: 2, secured: f.secured}
+	w := &world{t: t, protocol: p, k: k, g: k.Group("billing"), orders: k.Topic("orders"), size: 2, sizeWithoutA: 1, secured: f.secured}
 	t.Cleanup(func() {
 		k.Close()
 		w.running.Wait()
@@ -74,7 +76,7 @@ func newWorld(t *testing.T, p protocol, f facts) *world {
 	w.must(w.g.ExpectMembers(2))
 	w.a = k.Go("a", w.work)
 	time.Sleep(50*time.Millisecond + 61*time.Microsecond) // a joins first, and no timer of b is due with one of a
-	k.Go("b", w.work)
+	w.b = k.Go("b", w.work)
 	w.must(w.wait(func(ctx context.Context) error { return w.g.Stable(ctx, 2) }))
 	time.Sleep(interval * 3 / 2) // each member sends a heartbeat, and opens its fetch session
 	return w
@@ -129,7 +131,7 @@ func (w *world) wait(until func(context.Context) error) error {
 // loseIf notes that instance a will not be a member again.
 func (w *world) loseIf(lost bool) {
 	if lost {
-		w.size = 1
+		w.size = w.sizeWithoutA
 	}
 }
 
