@@ -40,7 +40,7 @@ func startConfluent(c clientConfig) (client, error) {
 		"bootstrap.servers": c.addr, "group.id": c.group, "client.id": c.clientID, "log_level": 0, "client.rack": c.rack,
 		"enable.auto.commit": false, "enable.metrics.push": false,
 		"auto.offset.reset": "earliest", "isolation.level": "read_uncommitted",
-		"socket.timeout.ms": int(sessionTimeout.Milliseconds()), "fetch.wait.max.ms": 100,
+		"socket.timeout.ms": int(sessionTimeout.Milliseconds()), "fetch.wait.max.ms": 100, "max.partition.fetch.bytes": fetchLimit,
 		"fetch.error.backoff.ms": int(backoff.Milliseconds()), "retry.backoff.ms": int(backoff.Milliseconds()),
 		"topic.metadata.refresh.interval.ms": int(metadataAge.Milliseconds()),
 		"metadata.max.age.ms":                int(sessionTimeout.Milliseconds()),

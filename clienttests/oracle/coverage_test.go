@@ -58,6 +58,7 @@ func (c *coverage) requireComplete(t *testing.T) {
 		"application: marks records as handled", "application: uses kgotest", "application: reports nothing",
 		"RequireHandledOnce: fails only for a repeat",
 		"lag: a topic has no subscriber", "lag: records were skipped", recordWasLost.String(), handlerReportsNothing.String(),
+		"response ends inside a batch: compressed=true", "response ends inside a batch: compressed=false",
 		"loss: never sent", "loss: sent but not received", "FetchSessions.List: not empty",
 	}
 	for _, p := range profiles {
@@ -65,7 +66,7 @@ func (c *coverage) requireComplete(t *testing.T) {
 			want = append(want, "client: "+p.name)
 		}
 	}
-	for _, s := range slices.Concat(groupSteps, applicationSteps) {
+	for _, s := range slices.Concat(groupSteps, applicationSteps, deliverySteps) {
 		want = append(want, "step: "+s.name)
 	}
 	for _, name := range []string{

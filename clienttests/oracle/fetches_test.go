@@ -4,6 +4,7 @@ package oracle
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -72,7 +73,7 @@ func (w *world) watchFetches() {
 	}).Observe(func(c *fakekafka.Call) {
 		w.rec.locked(func() {
 			if resp, ok := c.Response.(*kmsg.FetchResponse); ok {
-				w.rec.noteResponse(c, waiting[c.ID], resp)
+				w.noteResponse(c, waiting[c.ID], resp)
 			}
 			delete(waiting, c.ID)
 		})
@@ -137,8 +138,8 @@ func (w *world) noteFetch(c *fakekafka.Call, req *kmsg.FetchRequest) fetch {
 	return f
 }
 
-func (r *record) noteResponse(c *fakekafka.Call, f fetch, resp *kmsg.FetchResponse) {
-	id := sessionID{c.Broker, resp.SessionID}
+func (w *world) noteResponse(c *fakekafka.Call, f fetch, resp *kmsg.FetchResponse) {
+	r, id := w.rec, sessionID{c.Broker, resp.SessionID}
 	if req := c.Request.(*kmsg.FetchRequest); req.SessionEpoch == 0 && resp.SessionID != 0 {
 		s := &session{c.Client, map[partition]bool{}}
 		r.requested(req, func(p partition, _ int64) { s.partitions[p] = true })
@@ -146,7 +147,7 @@ func (r *record) noteResponse(c *fakekafka.Call, f fetch, resp *kmsg.FetchRespon
 	}
 	for _, t := range resp.Topics {
 		for _, rp := range t.Partitions {
-			p, sent := r.named(t.Topic, t.TopicID, rp.Partition), offsetsIn(rp.RecordBatches)
+			p, sent := r.named(t.Topic, t.TopicID, rp.Partition), w.offsetsIn(rp.RecordBatches)
 			if f.client == nil || sent.from == sent.to || !r.exists(p) {
 				continue
 			}
@@ -160,16 +161,26 @@ func (r *record) noteResponse(c *fakekafka.Call, f fetch, resp *kmsg.FetchRespon
 	}
 }
 
-// offsetsIn returns the offsets of a sequence of record batches.
-func offsetsIn(batches []byte) (s span) {
-	const lengthAt, lastDeltaAt, lengthEnd = 8, 23, 12
-	for first := true; len(batches) >= lastDeltaAt+4; first = false {
+// offsetsIn returns the offsets that the client can take from a sequence of record batches.
+func (w *world) offsetsIn(batches []byte) (s span) {
+	const lengthAt, lengthEnd, codecAt, lastDeltaAt, recordsAt = 8, 12, 22, 23, 61
+	for first := true; len(batches) >= recordsAt; first = false {
 		base := int64(binary.BigEndian.Uint64(batches))
 		if first {
-			s.from = base
+			s = span{base, base}
 		}
-		s.to = base + int64(binary.BigEndian.Uint32(batches[lastDeltaAt:])) + 1
-		batches = batches[min(len(batches), lengthEnd+int(binary.BigEndian.Uint32(batches[lengthAt:]))):]
+		size := lengthEnd + int(binary.BigEndian.Uint32(batches[lengthAt:]))
+		if size <= len(batches) {
+			s.to, batches = base+int64(binary.BigEndian.Uint32(batches[lastDeltaAt:]))+1, batches[size:]
+			continue
+		}
+		isCompressed := batches[codecAt]&7 != 0
+		w.seen.add(fmt.Sprintf("response ends inside a batch: compressed=%t", isCompressed))
+		var r kmsg.Record
+		for rest := batches[recordsAt:]; w.lib.readsPartialBatches && !isCompressed && r.ReadFrom(rest) == nil; {
+			s.to, rest = base+int64(r.OffsetDelta)+1, rest[len(r.AppendTo(nil)):]
+		}
+		break
 	}
 	return s
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -37,6 +38,7 @@ type franzClient struct {
 	*kgo.Client
 	topics []string
 	done   chan struct{}
+	epochs sync.Map // partition to the leader epoch of its latest record
 }
 
 func startFranz(c clientConfig) (client, error) {
@@ -51,7 +53,7 @@ func startFranz(c clientConfig) (client, error) {
 		kgo.WithContext(c.ctx), kgo.SeedBrokers(c.addr), kgo.Dialer(c.dial), kgo.ClientID(c.clientID),
 		kgo.ConsumerGroup(c.group), kgo.Balancers(balancers...), kgo.DisableAutoCommit(), kgo.DisableClientMetrics(),
 		kgo.SessionTimeout(sessionTimeout), kgo.RebalanceTimeout(sessionTimeout), kgo.RequestTimeoutOverhead(sessionTimeout),
-		kgo.HeartbeatInterval(heartbeat), kgo.FetchMaxWait(2 * heartbeat),
+		kgo.HeartbeatInterval(heartbeat), kgo.FetchMaxWait(2 * heartbeat), kgo.FetchMaxPartitionBytes(fetchLimit),
 		kgo.MetadataMinAge(backoff), kgo.MetadataMaxAge(metadataAge), kgo.ConsiderMissingTopicDeletedAfter(metadataAge),
 		kgo.RetryBackoffFn(func(int) time.Duration { return backoff }),
 		kgo.OnPartitionsAssigned(report(c.events.assigned)),
@@ -93,7 +95,7 @@ func startFranz(c clientConfig) (client, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &franzClient{cl, c.topics, make(chan struct{})}
+	f := &franzClient{Client: cl, topics: c.topics, done: make(chan struct{})}
 	go func() {
 		defer close(f.done)
 		for c.ctx.Err() == nil {
@@ -102,19 +104,32 @@ func startFranz(c clientConfig) (client, error) {
 				return
 			}
 			fetches.EachError(func(_ string, _ int32, err error) { c.events.failed(err) })
-			fetches.EachRecord(func(r *kgo.Record) { c.events.handle(partition{r.Topic, r.Partition}, r.Offset) })
+			fetches.EachRecord(func(r *kgo.Record) {
+				f.epochs.Store(partition{r.Topic, r.Partition}, r.LeaderEpoch)
+				c.events.handle(partition{r.Topic, r.Partition}, r.Offset)
+			})
 		}
 	}()
 	return f, nil
 }
 
-func (f *franzClient) commit(ctx context.Context, offsets map[partition]int64) (result error) {
+// epochOf returns the leader epoch of the latest record that the client has polled.
+func (f *franzClient) epochOf(p partition) int32 {
+	epoch, _ := f.epochs.Load(p)
+	return epoch.(int32)
+}
+
+func (f *franzClient) commit(ctx context.Context, offsets map[partition]int64) error {
+	return f.commitAt(ctx, offsets, -1)
+}
+
+func (f *franzClient) commitAt(ctx context.Context, offsets map[partition]int64, epoch int32) (result error) {
 	byTopic := map[string]map[int32]kgo.EpochOffset{}
 	for p, offset := range offsets {
 		if byTopic[p.topic] == nil {
 			byTopic[p.topic] = map[int32]kgo.EpochOffset{}
 		}
-		byTopic[p.topic][p.index] = kgo.EpochOffset{Epoch: -1, Offset: offset}
+		byTopic[p.topic][p.index] = kgo.EpochOffset{Epoch: epoch, Offset: offset}
 	}
 	f.CommitOffsetsSync(ctx, byTopic, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse, err error) {
 		if result = err; err != nil {

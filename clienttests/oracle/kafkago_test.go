@@ -22,6 +22,8 @@ var kafkaGoLibrary = library{
 	seeks:           true,
 	waitsForOffset:  true,
 	needsAllTopics:  true, // see assignTopicPartitions
+
+	readsPartialBatches: true, // see readMessageV2
 }
 
 var kafkaGoBalancers = map[string]kafkago.GroupBalancer{
@@ -103,7 +105,7 @@ func (k *kafkaGoClient) consume(gen *kafkago.Generation) {
 func (k *kafkaGoClient) read(ctx context.Context, p partition, offset int64) {
 	r := kafkago.NewReader(kafkago.ReaderConfig{
 		Brokers: []string{k.addr}, Dialer: k.dialer, Topic: p.topic, Partition: int(p.index),
-		MaxWait: sessionTimeout, ReadBatchTimeout: sessionTimeout, ReadLagInterval: -1,
+		MaxWait: sessionTimeout, ReadBatchTimeout: sessionTimeout, ReadLagInterval: -1, MaxBytes: fetchLimit,
 		ReadBackoffMin: backoff, ReadBackoffMax: backoff,
 	})
 	defer r.Close()

@@ -100,6 +100,7 @@ func runHistory(t *testing.T, seed int, seen *coverage) {
 	for range stepsPerHistory {
 		w.run(w.nextStep())
 	}
+	w.runDeliverySteps()
 	for _, s := range []step{dropStep, pauseStep} {
 		if s.allowed(w) {
 			w.run(s)

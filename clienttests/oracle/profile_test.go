@@ -19,6 +19,11 @@ const (
 	backoff        = 20 * time.Millisecond
 )
 
+const (
+	offsetRetention = 6 * time.Hour // only expireGroup skips that much time
+	fetchLimit      = 16 << 10      // bytes of one partition in a response
+)
+
 type protocol int
 
 const (
@@ -55,6 +60,9 @@ type library struct {
 	racks           bool // it can read from the replica in its rack
 	seeks           bool // its clients implement seeker
 	pauses          bool // its clients implement pauser
+	// readsPartialBatches means that it delivers the whole records of a batch that a response cuts off,
+	// unless the batch is compressed.
+	readsPartialBatches bool
 	// waitsForOffset means that it waits for the log to reach an offset beyond its end, and does not reset.
 	waitsForOffset bool
 	// splitsTopics means that its rack-aware assignments can list a topic twice. Kafka keeps only the

@@ -13,15 +13,14 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// sarama has neither KIP-848 nor regex subscriptions. It gets no rack, because it returns to the leader
-// after each metadata refresh interval (preferredReadReplicaLease), which is too short here.
+// sarama has neither KIP-848 nor regex subscriptions.
 var saramaLibrary = library{
 	start: startSarama,
 	offers: map[protocol][][]string{
 		eager:       {{"range"}, {"roundrobin", "range"}, {"sticky", "range"}},
 		cooperative: {{"cooperative-sticky"}},
 	},
-	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true, pauses: true,
+	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true, pauses: true, racks: true,
 }
 
 var saramaStrategies = map[string]func() sarama.BalanceStrategy{
@@ -50,6 +49,7 @@ func startSarama(c clientConfig) (client, error) {
 	// Every request waits for the fetch on the same connection.
 	conf.Consumer.MaxWaitTime, conf.Consumer.Retry.Backoff = 15*time.Millisecond, backoff
 	conf.Consumer.Offsets.AutoCommit.Enable = false
+	conf.RackID, conf.Consumer.Fetch.Default = c.rack, fetchLimit
 	if !c.latest {
 		conf.Consumer.Offsets.Initial = sarama.OffsetOldest
 	}

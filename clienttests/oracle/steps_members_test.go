@@ -61,10 +61,7 @@ func (w *world) makeRoom() {
 func (w *world) leaveOne() { w.leave(pick(w.random, w.members)) }
 
 func (w *world) leave(m *member) {
-	w.rec.locked(func() { m.ended = true })
-	w.forget(m, "leaves")
-	w.stopClient(m)
-	w.removeClosed(m)
+	w.stopWithoutCheck(m)
 	w.check(membership)
 }
 

@@ -194,7 +194,7 @@ func (w *world) commit(m *member, offsets map[partition]int64, unsafe bool) erro
 	w.do(func() {
 		for p, offset := range offsets {
 			if log := w.rec.partitions[p]; !log.resets() {
-				_, certainly := w.rec.unhandled(p, span{log.committed, offset})
+				_, certainly := w.rec.unhandled(p, span{log.covered, offset})
 				w.rec.overtook = w.rec.overtook || certainly
 			}
 			w.rec.commit(p, offset)

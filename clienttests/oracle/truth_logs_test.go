@@ -27,6 +27,7 @@ type partitionLog struct {
 	committed int64 // -1 for none
 	// covered is the committed offset, or the previous one while the test has set it beyond the log end.
 	covered   int64
+	isStale   bool    // the commit refers to a record that a truncation has removed
 	passed    int64   // how far the log reached below the last commit, when it was made
 	jumpedTo  int64   // the result of the last repeated lookup; see watchRepeatedLookups
 	chosen    []int64 // the positions that the application has chosen itself
@@ -35,7 +36,7 @@ type partitionLog struct {
 
 // resets reports whether a new owner starts at the position that its reset policy gives.
 func (log *partitionLog) resets() bool {
-	return log.committed < log.start || log.committed != log.covered
+	return log.committed < log.start || (log.committed != log.covered && !log.isStale)
 }
 
 type deletedLog struct {
@@ -151,7 +152,7 @@ func (l *logs) pending(p partition) (offsets []int64) {
 // group was sent, which the polls do not show exactly.
 func (l *logs) lag(p partition) (least, most int64) {
 	pending := l.pending(p)
-	if log := l.partitions[p]; log.committed == log.covered {
+	if log := l.partitions[p]; log.committed == log.covered || log.isStale {
 		return int64(len(pending)), int64(len(pending))
 	}
 	for _, offset := range pending {
@@ -165,6 +166,20 @@ func (l *logs) lag(p partition) (least, most int64) {
 func (l *logs) commit(p partition, offset int64) {
 	log := l.partitions[p]
 	log.committed, log.covered, log.passed = offset, offset, min(offset, l.end(p))
+	log.isStale = false
+}
+
+// commitLost notes the commit of a record that a truncation has removed. It covers no further record.
+func (l *logs) commitLost(p partition, offset int64) {
+	l.partitions[p].committed, l.partitions[p].isStale = offset, true
+}
+
+// expireOffsets removes all commits.
+func (l *logs) expireOffsets() {
+	for p, log := range l.partitions {
+		l.commitBeyondEnd(p, -1)
+		log.covered = -1
+	}
 }
 
 // commitBeyondEnd notes an offset that no client can start at, so that it covers no record. Whether
@@ -173,6 +188,15 @@ func (l *logs) commitBeyondEnd(p partition, offset int64) {
 	log := l.partitions[p]
 	log.committed, log.passed = offset, 0
 	l.each(p, span{0, log.covered}, func(e *entry) { e.exempt = e.exempt || e.kind == plain && (!e.received || e.restored) })
+}
+
+// truncate removes the records from an offset on.
+func (r *record) truncate(p partition, offset int64) {
+	log := r.partitions[p]
+	log.entries = log.entries[:offset]
+	for _, in := range r.clients {
+		delete(in.cursors, p)
+	}
 }
 
 // deleteRecords moves the log start offset.

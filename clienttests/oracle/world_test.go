@@ -111,6 +111,7 @@ func (w *world) open() {
 		fakekafka.Config("group.consumer.session.timeout.ms", timeout),
 		fakekafka.Config("group.consumer.max.session.timeout.ms", timeout),
 		fakekafka.Config("connections.max.idle.ms", "-1"),
+		fakekafka.Config("offsets.retention.minutes", fmt.Sprint(offsetRetention.Minutes())),
 		fakekafka.Config("offsets.topic.num.partitions", "1"),
 		fakekafka.Config("transaction.state.log.num.partitions", "1"),
 	}
