@@ -12,7 +12,8 @@ import (
 // Lag returns the number of records that the group can receive and has not committed. It covers
 // every partition of every topic that the group reads, with or without a commit or an owner.
 // Transaction markers and compacted records do not count. For a read_committed consumer, neither do
-// aborted records and those that an open transaction withholds. Lag also returns 0 for a group that
+// aborted records and those that an open transaction withholds. Until a partition's owner has fetched,
+// that level applies if all of the group's fetches have had it. Lag also returns 0 for a group that
 // has not started; [Group.RequireLag] detects that case.
 //
 // A commit beyond the log end covers only the records that the group was sent. After a truncation,

@@ -3,10 +3,15 @@
 package incidents
 
 import (
+	"context"
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestLagCountsRecordsAtReusedOffsets(t *testing.T) {
@@ -40,5 +45,86 @@ func TestLagWaitNamesTheTruncation(t *testing.T) {
 		require.NoError(t, c.follower(0).ElectUncleanAt(1))
 		c.seed("x")
 		require.ErrorContains(t, c.Group("g").LagAtMost(c.ctx, 0), "committed 3 but the log was truncated to 1")
+	})
+}
+
+// A member polls the record at offset 0. The log loses it, and the member polls the record that reuses
+// the offset. It then commits the first record.
+func TestCommitOfATruncatedRecord(t *testing.T) {
+	for _, tc := range []struct {
+		software  string
+		withEpoch bool
+		lag       int64
+	}{
+		{"kgo", true, 1},
+		{"apache-kafka-java", true, 1},
+		{"kafka-python", true, 1},
+		{"kgo", false, 0},
+		{"sarama", true, 0}, // it sends the same epoch for the new record
+	} {
+		t.Run(fmt.Sprint(tc), func(t *testing.T) {
+			inBubble(t, func(t *testing.T, c *cluster) {
+				g, cl := c.Group("g"), c.client(kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit(),
+					kgo.SoftwareNameAndVersion(tc.software, "1"))
+				c.seed("a")
+				lost := cl.PollFetches(c.ctx).Records()[0]
+				g.MarkHandled("t", 0, 0)
+				require.NoError(t, c.follower(0).ElectUncleanAt(0))
+				c.seed("x")
+				require.ErrorAs(t, c.expect(cl, "x"), new(*kgo.ErrDataLoss))
+				if !tc.withEpoch {
+					lost.LeaderEpoch = -1
+				}
+				require.NoError(t, cl.CommitRecords(c.ctx, lost))
+				g.RequireLag(t, tc.lag)
+				g.RequireSafeCommits(t)
+				require.Equal(t, tc.lag == 0, faketb.FatalMessage(t, g.RequireHandled) != "", "the commit covers an unhandled record")
+
+				// The commit of the new record covers it, although no handler has finished it.
+				lost.LeaderEpoch = 1
+				require.NoError(t, cl.CommitRecords(c.ctx, lost))
+				g.RequireLag(t, 0)
+				require.Contains(t, faketb.FatalMessage(t, g.RequireHandled), "offset 0 never handled")
+			})
+		})
+	}
+}
+
+// The next owner trusts the stale commit, although its predecessor has only prefetched the new record.
+func TestStartAtTheCommitOfATruncatedRecord(t *testing.T) {
+	inBubble(t, func(t *testing.T, c *cluster) {
+		member := []kgo.Opt{kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit()}
+		g, cl := c.Group("g"), c.client(member...)
+		c.seed("a")
+		lost := cl.PollFetches(c.ctx).Records()[0]
+		require.NoError(t, c.follower(0).ElectUncleanAt(0))
+		c.seed("x")
+		for cl.BufferedFetchRecords() == 0 && c.ctx.Err() == nil {
+			time.Sleep(100 * time.Millisecond)
+		}
+		require.NoError(t, cl.CommitRecords(c.ctx, lost))
+		cl.Close()
+
+		c.client(append(member, kgo.AdjustFetchOffsetsFn(func(context.Context, map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+			return map[string]map[int32]kgo.Offset{"t": {0: kgo.NewOffset().At(1)}}, nil
+		}))...)
+		g.AwaitFetching(t)
+		require.Regexp(t, "offset 0 of t-0", g.Skipped())
+	})
+}
+
+// A slow worker commits a lost record after the group has committed the records that reuse its offset.
+func TestCommitOfATruncatedRecordCanGoBackwards(t *testing.T) {
+	inBubble(t, func(t *testing.T, c *cluster) {
+		g, cl := c.Group("g"), c.client(kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit())
+		c.seed("a")
+		lost := cl.PollFetches(c.ctx).Records()[0]
+		require.NoError(t, c.follower(0).ElectUncleanAt(0))
+		c.seed("xyz")
+		require.ErrorAs(t, c.expect(cl, "xyz"), new(*kgo.ErrDataLoss))
+		require.NoError(t, cl.CommitUncommittedOffsets(c.ctx))
+		require.NoError(t, cl.CommitRecords(c.ctx, lost))
+		require.Regexp(t, "backwards from offset 3", g.UnsafeCommits())
+		g.RequireLag(t, 2)
 	})
 }

@@ -7,7 +7,7 @@
 // have settled and compares fakekafka's results with the truth. The truth comes only from the
 // clients' callbacks, polls and requests and from the test's own actions, with these exceptions:
 //
-//   - A removed member owns nothing.
+//   - A removed member owns nothing, until a reload undoes its removal.
 //   - A static restart is neither a move nor an interruption.
 //   - A lost record need not be reported if a client has fetched on from it, or has chosen an offset
 //     to which a response with the record leads. The requests of a correct application are the same.

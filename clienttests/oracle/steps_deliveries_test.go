@@ -33,7 +33,7 @@ func (w *world) runDeliverySteps() {
 	}
 }
 
-// readLargeBatches writes two batches that do not fit into one response.
+// readLargeBatches writes batches that do not fit into one response.
 func (w *world) readLargeBatches() {
 	codec := pick(w.random, []kgo.CompressionCodec{kgo.NoCompression(), kgo.NoCompression(), kgo.GzipCompression()})
 	w.whileStopped(func() {
@@ -41,7 +41,7 @@ func (w *world) readLargeBatches() {
 			kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(codec))
 		defer cl.Close()
 		const recordsOfBatch = 6
-		for range 2 {
+		for range 4 { // franz-go may split a batch
 			for range recordsOfBatch {
 				value := make([]byte, fetchLimit/(recordsOfBatch+2))
 				_, _ = rand.Read(value[:len(value)*9/10]) // a client compresses only if that saves space

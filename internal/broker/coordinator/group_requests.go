@@ -185,7 +185,7 @@ func (co *Groups) askShard(r *transport.Request, sh *shard, req kmsg.Request) km
 	w := &waitingRequest{Request: members.Request{Ticket: co.tickets, Body: req}, updates: make(chan requestUpdate, 1)}
 	sh.waiting[w.Ticket] = w
 	co.dirty[sh.partition] = struct{}{}
-	co.apply(now, sh, sh.Handle(now, groups.Command{Ticket: w.Ticket, Client: groupClient(r), Request: req}))
+	co.applyFor(&w.Request, now, sh, sh.Handle(now, groups.Command{Ticket: w.Ticket, Client: groupClient(r), Request: req}))
 	select {
 	case n := <-w.updates:
 		return n.resp

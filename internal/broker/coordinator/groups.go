@@ -3,6 +3,7 @@ package coordinator
 import (
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -29,6 +30,7 @@ type Groups struct {
 	observer  Observer
 	onDeleted func(group string) // may be nil
 	tickets   groups.Ticket      // the last one that was issued
+	loads     atomic.Uint64
 	coldStart coldStart
 
 	onHeartbeat func(group string) // may be nil
@@ -42,6 +44,8 @@ type Groups struct {
 	consumerProtocol bool
 	rebalancing      map[string]bool    // the classic groups that may be in a rebalance
 	dirty            map[int32]struct{} // shards that handled something in this turn
+
+	epochs map[string]map[ledger.TopicPartition]int32 // see ledgerEnv.CommittedEpoch
 
 	// These outlive the shards.
 	ledger    *ledger.Ledger
@@ -71,6 +75,7 @@ type shard struct {
 
 	loadedAt    time.Time     // wall-clock time
 	loadedAfter groups.Ticket // the last one that was issued before that
+	load        uint64        // see Groups.Loads
 }
 
 // Writable implements members.Shard.
@@ -220,7 +225,7 @@ func (co *Groups) unload(now time.Time, sh *shard, moved bool) {
 // load replays the partition's log into a fresh shard.
 func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
-	sh.loadedAt, sh.loadedAfter = time.Now(), co.tickets
+	sh.loadedAt, sh.loadedAfter, sh.load = time.Now(), co.tickets, co.loads.Add(1)
 	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{
@@ -246,6 +251,19 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 		}
 	}
 	co.evictReplaced(now, sh)
+}
+
+// Loads returns how many shards have been loaded so far. Any goroutine may call it.
+func (co *Groups) Loads() uint64 { return co.loads.Load() }
+
+// ReplacedSince reports whether a group has lost the shard that it had when Loads returned a count.
+// loadedAt is zero while it has no other.
+func (co *Groups) ReplacedSince(group string, loads uint64) (loadedAt time.Time, isReplaced bool) {
+	sh := co.shardNow(group)
+	if sh == nil {
+		return time.Time{}, true
+	}
+	return sh.loadedAt, sh.load > loads
 }
 
 // replay feeds a partition's log to a shard.
@@ -275,6 +293,7 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 	for _, b := range e.Batches {
 		co.write(now, sh, b)
 	}
+	co.epochs = nil
 	for i := range e.Events { // before the responses, because a client fetches as soon as it is assigned
 		ev := &e.Events[i]
 		co.endAbsenceByEvent(ev)

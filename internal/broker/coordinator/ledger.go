@@ -24,6 +24,10 @@ func (co *Groups) Ledger() *ledger.Ledger { return co.ledger }
 // request that caused the event, or nil.
 func recordEvent(l *ledger.Ledger, e *groups.Event, req *members.Request) {
 	isJoin := e.Kind == groups.EventJoined || e.Kind == groups.EventRejoined || e.Kind == groups.EventReplaced
+	if req != nil && e.Kind == groups.EventGroupDeleted { // otherwise the cleanup has deleted it
+		l.Apply(e, &ownership.Sender{})
+		return
+	}
 	if req == nil || !isJoin {
 		l.Apply(e, nil)
 		return
@@ -67,6 +71,9 @@ func recordRequest(l *ledger.Ledger, req *members.Request, now time.Time) {
 		origin, key := c.origin(), kmsg.Key(req.Body.Key())
 		origin.Incidental = key != kmsg.JoinGroup && key != kmsg.ConsumerGroupHeartbeat
 		g.Identify(member, c.ID, origin)
+	}
+	if _, isHeartbeat := req.Body.(*kmsg.HeartbeatRequest); isHeartbeat {
+		g.Reinstate(member, now) // a client that has lost its partitions sends none before it joins again
 	}
 	recordSubscription(g, member, req.Body)
 	if join, ok := req.Body.(*kmsg.JoinGroupRequest); ok {
@@ -133,6 +140,26 @@ func (e ledgerEnv) Committed(group string, tp ledger.TopicPartition) (int64, boo
 		return sh.Committed(group, tp.Topic, tp.Partition)
 	}
 	return 0, false
+}
+
+// CommittedEpoch takes one snapshot for all events of a step, because a commit can have many partitions.
+func (e ledgerEnv) CommittedEpoch(group string, tp ledger.TopicPartition) int32 {
+	if e.co.epochs[group] == nil {
+		s, _ := e.co.State(group)
+		epochs := make(map[ledger.TopicPartition]int32, len(s.Offsets))
+		for _, o := range s.Offsets {
+			epochs[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.LeaderEpoch
+		}
+		e.co.epochs = map[string]map[ledger.TopicPartition]int32{group: epochs}
+	}
+	if epoch, ok := e.co.epochs[group][tp]; ok {
+		return epoch
+	}
+	return -1
+}
+
+func (e ledgerEnv) HasClient(group, member string) bool {
+	return e.co.clients.Group(group).Client(member) != nil
 }
 
 func (e ledgerEnv) HasMember(group, member string) bool {

@@ -176,6 +176,7 @@ func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartit
 			*out = wire.NewFetchPartition(part.Partition, wire.None)
 			out.HighWatermark, out.LastStableOffset, out.LogStartOffset = log.HighWatermark(), log.LastStable(), log.LogStart()
 			out.PreferredReadReplica = id
+			p.Deliveries.Redirected(ledgerConn(f.r), ledgerClient(f.r), part.FetchOffset)
 			return
 		}
 	}
@@ -231,7 +232,7 @@ func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartit
 			f.recordBlocked(l, end <= part.FetchOffset && part.FetchOffset < got.HighWatermark)
 		}
 	}
-	next := ledger.NextOffset(out.Records, part.FetchOffset)
+	next := ledger.NextOffset(out.Records, part.FetchOffset, f.r.Session.ReadsPartialBatches(f.r.Version))
 	if t.unread && res.bytes > 0 && f.bytes+int64(res.bytes) < f.minBytes {
 		res.withheld, next = next, part.FetchOffset // the request may wait, so nothing is sent yet
 	}

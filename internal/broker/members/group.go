@@ -245,6 +245,8 @@ func (t *Table) Observe(wall time.Time, sh Shard, ev *model.Event, from *Request
 		for _, r := range slices.Concat(g.removed, g.waiting) {
 			r.predatesConversion = true
 		}
+	case model.EventLoaded:
+		g.undoRemovals(sh)
 	case model.EventGroupDeleted:
 		g.removed, g.history = nil, history{}
 		g.prune()
@@ -290,6 +292,23 @@ func (g *Group) depart(wall time.Time, r *record, ev *model.Event) {
 	}
 	r.becomeRemoved(wall, change, !expired && !r.client.Scripted && link.Reachable())
 	g.removed = append(g.removed, r)
+}
+
+// undoRemovals continues the memberships that a load has brought back, if their clients still run and do
+// not know of the removal.
+func (g *Group) undoRemovals(sh Shard) {
+	g.removed = slices.DeleteFunc(g.removed, func(r *record) bool {
+		if r.told || r.client.Scripted || !sh.HasMember(g.id, r.member) {
+			return false
+		}
+		link := r.client.Link()
+		wasDropped := !link.DroppedAt.IsZero()
+		if hasClosed := !link.Paused && !wasDropped && (!link.Open || r.client.Abandoned()); hasClosed || link.Crashed {
+			return false
+		}
+		g.joined[r.member] = r.before
+		return true
+	})
 }
 
 // removalOf returns the removed membership that a joining client continues, or nil. The members of

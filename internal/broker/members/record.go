@@ -75,6 +75,7 @@ type record struct {
 
 	// These fields apply after a removal.
 	removal Change
+	before  *record   // its state until then
 	told    bool      // the client knows
 	racing  bool      // the client was running, so it returns as soon as it is told
 	tellBy  time.Time // when the heartbeat that tells it is overdue
@@ -82,7 +83,8 @@ type record struct {
 
 func (r *record) becomeRemoved(wall time.Time, removal Change, racing bool) {
 	tellBy := r.pace.overdueAt(usualSession, wall)
-	*r = record{phase: removed, client: r.client, member: r.member, since: wall, removal: removal, racing: racing, tellBy: tellBy}
+	before := *r
+	*r = record{phase: removed, client: r.client, member: r.member, since: wall, removal: removal, before: &before, racing: racing, tellBy: tellBy}
 }
 
 func (r *record) tell(wall time.Time) {

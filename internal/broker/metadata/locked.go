@@ -41,5 +41,10 @@ func (l ledgerLog) Bounds() ledger.Span {
 func (l ledgerLog) Records(s ledger.Span) iter.Seq[ledger.Span] {
 	return ledger.RecordsIn(l.partition.log, s, true)
 }
+
+func (l ledgerLog) EpochEnd(epoch int32) int64 {
+	return l.partition.log.OffsetForLeaderEpoch(epoch).EndOffset
+}
+
 func (l ledgerLog) Wake()          { l.partition.changed() }
 func (l ledgerLog) Now() time.Time { return l.partition.store.Clock.Now() }

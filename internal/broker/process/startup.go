@@ -27,6 +27,7 @@ type startup struct {
 	Supervision
 	expected map[string]bool // the groups that the application was in before
 	joined   map[string]bool
+	joining  map[string]unfinishedJoin // by group
 	limit    *time.Timer
 	limitAt  time.Time // when limit fires
 	restart  bool      // it is not the first incarnation

@@ -20,6 +20,7 @@ func (c *Checker) Busy(explain bool) (busy []string) {
 			continue
 		}
 		if g, ok := c.group(id); ok {
+			g.forWait = true
 			reasons, lag := g.busy(explain)
 			for _, reason := range reasons {
 				busy = append(busy, "group "+display.Name(id)+" "+reason)
@@ -37,7 +38,7 @@ func (c *Checker) Busy(explain bool) (busy []string) {
 			busy = append(busy, "group "+display.Name(lag.g.ID)+" has "+lag.String())
 		}
 	}
-	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.busyProcesses())
+	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.lostJoins(c.inScope), c.busyProcesses())
 }
 
 // busy describes why a group is not caught up. It also returns the lag, if it has measured that.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -40,11 +41,14 @@ type Lag struct {
 const Exact = math.MaxInt64
 
 // Lag returns a group's lag. Counting records takes time, so it stops once the total exceeds limit.
-func (c *Checker) Lag(id string, limit int64) Lag {
+func (c *Checker) Lag(id string, limit int64) Lag { return c.lag(id, limit, false) }
+
+func (c *Checker) lag(id string, limit int64, forWait bool) Lag {
 	g, ok := c.group(id)
 	if !ok {
 		return Lag{Unknown: Absence(c.b, id)}
 	}
+	g.forWait = forWait
 	lag := g.lag(limit)
 	if lag.Unknown != "" {
 		return lag
@@ -77,7 +81,7 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 	for _, o := range g.Offsets {
 		committed[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
 	}
-	lag := Lag{g: g}
+	lag, mayReadAborted := Lag{g: g}, g.unfetched()
 	for _, topic := range sorted.Keys(topics) {
 		n, _ := g.b.Partitions(topic)
 		for index := range n {
@@ -85,7 +89,7 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 			if offset, ok := committed[p.TopicPartition]; ok {
 				p.Committed = offset
 			}
-			if !g.measure(&p, limit-lag.Total) {
+			if !g.measure(&p, mayReadAborted, limit-lag.Total) {
 				continue
 			}
 			lag.Partitions = append(lag.Partitions, p)
@@ -96,6 +100,32 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 	}
 	lag.addNewRecords(limit)
 	return lag
+}
+
+// unfetched returns a function that reports whether a wait must not assume a partition's isolation level,
+// because a running member that has yet to fetch owns the partition or may get it. That member may belong
+// to a version of the service that has lost the setting.
+func (g group) unfetched() func(ledger.TopicPartition) bool {
+	if !g.forWait || g.ledger == nil {
+		return func(ledger.TopicPartition) bool { return false }
+	}
+	isNew, wanted := map[string]bool{}, map[string]bool{}
+	newcomers := g
+	newcomers.Members = nil
+	for _, m := range g.Members {
+		if !g.ledger.HasFetched(m.ID) && g.broker.Groups.Status(g.ID, m.ID) != members.Silent {
+			isNew[m.ID], newcomers.Members = true, append(newcomers.Members, m)
+		}
+	}
+	if len(isNew) > 0 && !g.testBlocksRebalance() {
+		wanted = newcomers.subscribed()
+	}
+	return func(tp ledger.TopicPartition) bool {
+		if owner := g.ledger.Ownership.Owner(tp); owner != nil {
+			return isNew[owner.Member]
+		}
+		return wanted[tp.Topic]
+	}
 }
 
 // addNewRecords adds the records that have been produced since the lag was measured.
@@ -118,7 +148,7 @@ func (l *Lag) addNewRecords(limit int64) {
 }
 
 // measure fills in a partition's progress. It reports false if the partition is gone.
-func (g group) measure(p *Partition, limit int64) bool {
+func (g group) measure(p *Partition, mayReadAborted func(ledger.TopicPartition) bool, limit int64) bool {
 	start, end, ok := g.b.LogEnds(p.Topic, p.Partition)
 	if !ok {
 		return false
@@ -131,6 +161,9 @@ func (g group) measure(p *Partition, limit int64) bool {
 		}
 	} else if g.ledger != nil {
 		p.position = g.ledger.Position(p.TopicPartition, p.Committed, end)
+		if p.position.Assumed && mayReadAborted(p.TopicPartition) {
+			p.position.ReadCommitted = false
+		}
 	}
 	g.count(p, start, end, limit)
 	return true
@@ -171,6 +204,9 @@ func (l Lag) String() string {
 		if stable, _ := l.g.b.LastStable(p.Topic, p.Partition); stable < p.End {
 			behind = fmt.Sprintf(", for read_committed consumers %d", stable)
 		}
+		if p.position.Assumed && !p.position.ReadCommitted {
+			behind += ", with any aborted records, because a new member has yet to show its isolation level in a fetch"
+		}
 		if p.position.SharedID {
 			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
 		}
@@ -204,7 +240,7 @@ func (g group) commitText(p Partition) string {
 // LagAtMost reports whether a group's lag is at most n and no work is about to arrive. saw is
 // complete only if explain is set.
 func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw string) {
-	lag := c.Lag(id, limit(n, explain))
+	lag := c.lag(id, limit(n, explain), true)
 	var pending []string
 	if ok = lag.Unknown == "" && lag.Total <= n; ok || explain && lag.Partitions != nil {
 		g := lag.g

@@ -19,6 +19,22 @@ func (g group) returningProcesses() (all []string) {
 			all = append(all, p.String())
 		}
 	}
+	return append(all, g.lostJoins(func(id string) bool { return id == g.ID })...)
+}
+
+// lostJoins describes the processes that are about to repeat a join that the coordinator has lost.
+func (c *Checker) lostJoins(ofGroup func(id string) bool) (all []string) {
+	for _, j := range c.broker.Processes.LostJoins(ofGroup) {
+		g, exists := c.group(j.Group)
+		hasReturned := (exists && g.memberProcesses()[j.FullName]) || c.keptOut(j.Group, j.Name)
+		switch {
+		case hasReturned:
+		case c.mayStillReact(j.Since):
+			all = append(all, j.String())
+		default:
+			c.broker.Processes.Abandon(j)
+		}
+	}
 	return all
 }
 

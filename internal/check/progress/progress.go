@@ -83,6 +83,7 @@ type group struct {
 	groups.State
 	ledger  *ledger.Group  // nil on a real cluster; empty for a share group
 	clients *members.Group // nil on a real cluster
+	forWait bool           // its lag decides a wait; see unfetched
 }
 
 func (c *Checker) group(id string) (g group, ok bool) {

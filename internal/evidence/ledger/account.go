@@ -34,10 +34,12 @@ type account struct {
 	maybe      spans // may have reached the group
 	listed     int64 // the latest result of an owner's ListOffsets
 	listedOn   Conn  // the connection of that request
+	redirected int64 // the offset of a later fetch on it that was sent to a follower, or -1
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 
-	isolation isolation // of the latest owner that fetched
+	isolation   isolation   // of the latest owner that fetched
+	groupLevels *seenLevels // shared by the group's accounts
 
 	committed int64 // -1 if there is no committed offset
 	withinLog int64 // the latest committed offset that was not beyond the log end
@@ -78,6 +80,8 @@ type period struct {
 	at      time.Time
 	fetched bool // this client ID has fetched, in this period or in those just before it
 	removed bool // the coordinator ended the period; the client may not know yet
+	// leftAlone means that the member has left, and that there was no stray fetch until then.
+	leftAlone bool
 }
 
 func (a *account) label() string { return fmt.Sprintf("%s-%d", a.tp.Topic, a.tp.Partition) }
@@ -106,7 +110,8 @@ func (g *Group) withAccount(tp TopicPartition, cause model.EventKind, fn func(*a
 }
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKind, log Log) *account {
-	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, starts: noStarts()}
+	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, starts: noStarts()}
+	a.groupLevels = g.levels
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
 		g.l.accounts[tp.Topic] = map[*account]*Group{}
@@ -172,6 +177,11 @@ func (a *account) setOwner(h *ownership.Holding, cause model.EventKind, log Log)
 	if h == nil {
 		return
 	}
+	if isReinstated := a.last != nil && a.last.holding == h && a.last.removed; isReinstated {
+		a.last.removed = false
+		a.begin(a.last, log)
+		return
+	}
 	if a.ownerStart == nil || *a.ownerStart != noStart {
 		start := int64(noStart)
 		a.ownerStart = &start
@@ -181,20 +191,24 @@ func (a *account) setOwner(h *ownership.Holding, cause model.EventKind, log Log)
 		origin = &Origin{}
 	}
 	client := Client{h.ClientID, origin.Within}
-	a.owner = &period{holding: h, origin: origin, member: h.Member, client: client, conn: origin.Conn, since: h.Since, at: log.Now()}
+	next := &period{holding: h, origin: origin, member: h.Member, client: client, conn: origin.Conn, since: h.Since, at: log.Now()}
 	if last := a.last; last != nil && last.client == client {
-		a.owner.fetched = last.fetched
+		next.fetched = last.fetched
 	}
 	if cause == model.EventLoaded && a.p.stray.client == client {
 		// The client of a restored member fetched before the ledger knew its name.
 		a.accept(&a.deliveries, Span{0, a.p.stray.reach})
 		a.reach = max(a.reach, a.p.stray.reach)
 	}
-	a.last = a.owner
+	a.begin(next, log)
+}
+
+func (a *account) begin(o *period, log Log) {
+	a.owner, a.last = o, o
 	if a.p.owned == nil {
 		a.p.owned = map[Client][]*account{}
 	}
-	a.p.owned[client] = append(a.p.owned[client], a)
+	a.p.owned[o.client] = append(a.p.owned[o.client], a)
 	log.Wake()
 }
 
@@ -212,6 +226,7 @@ func (a *account) endPeriod(cause model.EventKind) {
 	case model.EventExpired, model.EventEvicted, model.EventFenced, model.EventReplaced:
 		o.removed = true
 	case model.EventLeft:
+		o.leftAlone = p.stray.at.Before(o.since)
 		a.forgetFormer(o.client)
 		return
 	case model.EventGroupDeleted:
@@ -244,8 +259,8 @@ func (a *account) record(set *spans, all ...Span) {
 }
 
 // onlyStrays reports whether the latest owner's client ID has not fetched the partition, while a
-// connection that belongs to no group has.
+// connection that belongs to no group has. A fetch after the owner has left shows nothing.
 func (a *account) onlyStrays() bool {
 	o := a.last
-	return o != nil && !o.fetched && o.conn != Conn{} && !a.p.stray.at.Before(o.since)
+	return o != nil && !o.fetched && !o.leftAlone && o.conn != Conn{} && !a.p.stray.at.Before(o.since)
 }

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -68,10 +69,24 @@ func (a *account) noteOffsetChange(e *model.Event) {
 	}
 }
 
-// reopenAccounts replaces the accounts of a deleted group with new ones, for the partitions on which it
-// had an offset. A group whose offsets have expired is still the same to its application, so the records
-// that it had committed stay covered. After a deliberate deletion, it is a new group.
+// keepAccounts handles the cleanup of an expired group. It is still the same group to its application, so
+// all that it has received or committed still counts.
+func (g *Group) keepAccounts() {
+	for _, a := range g.accounts {
+		a.p.mu.Lock()
+		a.readers = slices.DeleteFunc(a.readers, a.retire)
+		a.restartAt(-1)
+		for _, client := range a.former {
+			a.forgetFormer(client)
+		}
+		a.p.mu.Unlock()
+	}
+}
+
+// reopenAccounts replaces the accounts of a group that a request has deleted, for the partitions on which
+// it had an offset. It is a new group, but the records of an offset that had expired stay covered.
 func (g *Group) reopenAccounts(deletion *model.Event) {
+	g.levels = new(seenLevels)
 	for _, tp := range sortedPartitions(g.accounts) {
 		old := g.accounts[tp]
 		old.p.mu.Lock()

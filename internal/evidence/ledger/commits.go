@@ -39,26 +39,26 @@ func (g *Group) applyOffsets(e *model.Event) {
 			case model.EventCommitted:
 				a.noteEndAtCommit(e, log)
 				end := log.Bounds().To
-				reached := min(e.Offset, end)
+				reached, isStale := min(e.Offset, end), g.isStale(a, e, log)
 				if e.Member != "" {
 					a.takePending(e.Offset) // an earlier attempt no longer counts
 					a.addCommit(g.checkCommit(a, e, log))
-					a.committedPast(e)
 				} else if e.Cause != "" { // the end of a transaction
 					a.commitPending(e.Offset)
-					a.committedPast(e)
 				} else { // an admin reset, or a standalone consumer
 					a.checkStandalone(e, log)
 					if e.Offset > end {
 						reached = a.floor // no client can start there, so it covers no further record
 					}
-					a.floor, a.lost, a.withinLog = 0, nil, 0
+					a.floor, a.lost, a.withinLog, isStale = 0, nil, 0, false
 					g.Ownership.OffsetsSet(tp.Topic)
 				}
-				if a.staleCommit = 0; a.isStale(e.Offset) {
+				if isStale {
 					a.staleCommit = e.Offset
 					return
 				}
+				a.staleCommit = 0
+				a.committedPast(e)
 				a.setCommitted(e.Offset, log)
 				a.floor = max(a.floor, reached)
 				if e.Offset <= end {
@@ -78,7 +78,7 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 	zombie := g.isZombie(a, e, log)
 	// A zombie's transaction repeats the output of records that the owner has committed too.
 	repeatsOwner := zombie && *a.ownerStart < e.Offset
-	if (e.Offset == a.committed && !repeatsOwner) || a.isStale(e.Offset) {
+	if (e.Offset == a.committed && !repeatsOwner) || a.reachedOnlyInLost(e.Offset) {
 		return nil
 	}
 	unsafe := func(format string, args ...any) *commit {

@@ -27,7 +27,8 @@
 //
 // # Offsets
 //
-//   - A record is sent when the broker puts it in a response to an open connection.
+//   - A record is sent when the broker puts it in a response to an open connection. The records
+//     of a partial batch count only for a client that delivers them; see [NextOffset].
 //   - A record is received when there is evidence that the client took it: the client fetched on
 //     from it or committed past it, or a report names it. See receipts.go.
 //   - A report says that the application has polled or handled a record. Adapters report polls, and

@@ -21,6 +21,7 @@ type Group struct {
 	only     Topics // set in a view; see Only
 
 	accounts map[TopicPartition]*account
+	levels   *seenLevels
 	doubles  findings
 	// skips and commits are the findings of closed accounts.
 	skips, commits findings
@@ -30,7 +31,7 @@ type Group struct {
 }
 
 func newGroup(l *Ledger, id string) *Group {
-	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}}
+	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}, levels: new(seenLevels)}
 	g.Ownership = ownership.NewGroup(id, l.env, observer{g})
 	return g
 }
@@ -44,7 +45,11 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 		g.applyOffsets(e)
 	case model.EventGroupDeleted:
 		g.restored = false
-		g.reopenAccounts(e)
+		if isCleanup := from == nil; isCleanup {
+			g.keepAccounts()
+		} else {
+			g.reopenAccounts(e)
+		}
 	}
 }
 

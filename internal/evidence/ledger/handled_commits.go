@@ -62,7 +62,7 @@ func (g *Group) checkHandled(a *account, e *model.Event, log Log) {
 		if a.restartAt(e.Offset); e.Offset > end {
 			a.passed = -1
 		}
-	case !a.isStale(e.Offset):
+	case !g.isStale(a, e, log):
 		from, sure, doubt := a.passedFrom()
 		a.passed = min(e.Offset, end)
 		if offsets := (Span{from, a.passed}); !offsets.empty() {

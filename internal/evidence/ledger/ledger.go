@@ -97,6 +97,8 @@ type Log interface {
 	// Records yields, in order, the offsets in s that hold records. It omits transaction markers,
 	// aborted records and offsets that compaction removed.
 	Records(s Span) iter.Seq[Span]
+	// EpochEnd returns the offset after the last record of a leader epoch, or -1 for an unknown epoch.
+	EpochEnd(epoch int32) int64
 	// Wake makes idle fetch sessions read the partition again.
 	Wake()
 	// Now returns the broker's time.
@@ -111,6 +113,8 @@ type Env interface {
 	WithPartition(tp TopicPartition, fn func(*Partition, Log))
 	// Committed returns a group's committed offset.
 	Committed(group string, tp TopicPartition) (offset int64, ok bool)
+	// CommittedEpoch returns the leader epoch of a group's committed offset, or -1 if it has none.
+	CommittedEpoch(group string, tp TopicPartition) int32
 	// Wall returns the wall-clock time in Unix nanoseconds.
 	Wall() int64
 }

@@ -43,6 +43,9 @@ func (w *world) WithPartition(tp TopicPartition, fn func(*Partition, Log)) {
 
 func (*world) Committed(string, TopicPartition) (int64, bool) { return 0, false }
 func (*world) HasMember(string, string) bool                  { return false }
+func (*world) HasClient(string, string) bool                  { return false }
+func (*world) CommittedEpoch(string, TopicPartition) int32    { return -1 }
+func (*world) EpochEnd(int32) int64                           { return -1 }
 func (w *world) Topic(string) (ownership.TopicID, int32)      { return w.topic, 1 }
 func (*world) MetadataVersion() int64                         { return 0 }
 func (*world) Plan(string) map[string]map[string][]int32      { return nil }

@@ -72,7 +72,7 @@ type Fetch struct {
 	First         bool  // this is the request's first read; a request that waits reads again
 	RepeatsSoon   bool  // the request waits only briefly, so waiting for the next one costs little
 	Offset        int64 // the fetch offset
-	Next          int64 // the offset after the last complete batch that was read, or Offset
+	Next          int64 // the offset after the last record that the client can take, or Offset
 }
 
 // Outcome tells the broker what to do after a fetch.

@@ -1,13 +1,18 @@
 package ledger
 
+import "sync/atomic"
+
 // Position is how far a group has got in a partition.
 type Position struct {
 	// Done is the offset below which the group has nothing left to read.
 	Done int64
 	// Truncated means that the committed offset refers to records that a truncation removed.
 	Truncated bool
-	// ReadCommitted means that the latest owner is known to read with that isolation level.
+	// ReadCommitted means that the group reads the partition with that isolation level.
 	ReadCommitted bool
+	// Assumed means that no current owner has shown that level. It is that of the last owner, or else of
+	// all of the group's fetches.
+	Assumed bool
 	// SharedID means that consumers with the owner's client ID read with both isolation levels.
 	SharedID bool
 }
@@ -21,14 +26,19 @@ func (g *Group) Position(tp TopicPartition, committed, end int64) Position {
 	if committed > end {
 		pos.Done = 0
 	}
+	if g.levels.get() == readsCommitted {
+		pos.ReadCommitted, pos.Assumed = true, true
+	}
 	a := g.accounts[tp]
 	if a == nil {
 		return pos
 	}
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
-	levels := a.isolationLevels()
-	pos.ReadCommitted, pos.SharedID = levels == readsCommitted, levels == readsCommitted|readsUncommitted
+	if levels := a.isolationLevels(); levels != 0 {
+		pos.ReadCommitted, pos.SharedID = levels == readsCommitted, levels == readsCommitted|readsUncommitted
+		pos.Assumed = pos.ReadCommitted && a.owner == nil
+	}
 	if a.staleCommit == committed {
 		for _, s := range a.lost {
 			if s.From < committed && committed <= s.To {
@@ -68,6 +78,20 @@ func isolationOf(readCommitted bool) isolation {
 	}
 	return readsUncommitted
 }
+
+// seenLevels has the isolation levels of all fetches of a group's owners. Any goroutine may use it.
+type seenLevels struct{ set atomic.Uint32 }
+
+func (s *seenLevels) get() isolation { return isolation(s.set.Load()) }
+
+func (s *seenLevels) add(level isolation) {
+	if s.get()&level == 0 { // most fetches then only read the shared value
+		s.set.Or(uint32(level))
+	}
+}
+
+// HasFetched reports whether a member's client has fetched a partition that it owned.
+func (g *Group) HasFetched(member string) bool { return g.originOf(member).isolation.Load() != 0 }
 
 // firstIsolation records the isolation level of a fetch and returns that of the first one.
 func (o *Origin) firstIsolation(level isolation) isolation {

@@ -77,6 +77,18 @@ func (r *reader) otherProcess() bool {
 	return r.started && r.period.removed && !r.period.origin.Incidental && was != is && was.Broker == is.Broker && was.open()
 }
 
+// continuesRemoved reports whether a reader that has never fetched for an owner belongs to a removed member
+// whose client does not know that yet. The reader must share that client's connection or its supervised
+// process, and be its only one on this broker.
+func (r *reader) continuesRemoved() bool {
+	o := r.period
+	isSameClient := o.conn == r.src.conn || o.client.Within != ""
+	isRival := func(other *reader) bool {
+		return other != r && other.period == o && other.src.conn.Broker == r.src.conn.Broker && other.src.conn.open()
+	}
+	return o.removed && o.conn.open() && isSameClient && !slices.ContainsFunc(r.a.readers, isRival)
+}
+
 // provesFetching reports whether a current reader shows that the owner is fetching. If owners in n
 // groups share its client ID, it takes n connections to show that.
 func (r *reader) provesFetching(since Stamp) bool {
@@ -184,7 +196,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 			r.late = response{}
 		}
 		r.fetchedOn(f.Offset, r.period, out)
-		if r.started || owns {
+		if r.started || owns || r.continuesRemoved() {
 			r.late = response{Span: read, listed: read.To == a.listed}
 		}
 		if r.period.removed {
@@ -194,6 +206,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	}
 	r.isolation = isolationOf(f.ReadCommitted)
 	a.isolation = a.owner.origin.firstIsolation(r.isolation)
+	a.groupLevels.add(r.isolation)
 	first := !r.started || r.period != a.owner
 	sent, next := response{Span: read, period: a.owner}, f.Next
 	if first && r.started && f.Offset == r.next && f.Offset != a.committed {
@@ -201,7 +214,9 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		sent.period, sent.listed, next = r.period, a.mayPrecedeLookup(f), f.Offset
 	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
-	if !first || f.Offset != a.committed {
+	startsAtStale := *a.ownerStart == noStart && f.Offset == a.staleCommit
+	startsAtCommit := f.Offset == a.committed || startsAtStale
+	if !first || !startsAtCommit {
 		r.fetchedOn(f.Offset, a.owner, out)
 	}
 	if f.First && r.mayBeStale {
@@ -219,7 +234,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		r.followReset(f.Offset, first)
 	}
 	if first || f.Offset > r.next {
-		if f.Offset != a.committed {
+		if !startsAtCommit {
 			a.confirmAll(f.Offset, a.owner)
 		}
 		a.checkPosition(r, f.Offset, log, out)

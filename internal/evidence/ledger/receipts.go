@@ -83,6 +83,9 @@ func (r *reader) fetchedOn(offset int64, in *period, out *Outcome) {
 
 // committedPast takes a commit by a member or a transaction as evidence.
 func (a *account) committedPast(e *model.Event) {
+	if isAdmin := e.Member == "" && e.Cause == ""; isAdmin {
+		return
+	}
 	in := a.last
 	if in != nil && e.Member != "" && e.Member != in.member {
 		in = nil
@@ -97,7 +100,7 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
-		a.listed, a.listedOn = offset, conn
+		a.listed, a.listedOn, a.redirected = offset, conn, -1
 		a.markListed(offset)
 		for _, r := range a.readers {
 			r.markListed(offset)
@@ -106,9 +109,24 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	}
 }
 
+// Redirected records that the leader has sent a client's fetch from an offset to a follower.
+func (p *Partition) Redirected(conn Conn, client Client, offset int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range p.owned[client] {
+		if conn == a.listedOn {
+			a.redirected = offset
+		}
+	}
+}
+
 // mayPrecedeLookup reports whether a fetch leads to the offset that the owner has looked up, and may
-// have been sent before that lookup. A connection keeps the order of its requests.
-func (a *account) mayPrecedeLookup(f Fetch) bool { return f.Next == a.listed && f.Conn != a.listedOn }
+// have been sent before that lookup. A connection keeps the order of its requests, and a fetch from a
+// follower comes after its redirect.
+func (a *account) mayPrecedeLookup(f Fetch) bool {
+	followsLookup := f.Conn == a.listedOn || f.Offset == a.redirected
+	return f.Next == a.listed && !followsLookup
+}
 
 func (d *deliveries) markListed(offset int64) {
 	for i := range d.waiting {

@@ -222,3 +222,42 @@ func TestFetchThatFollowsTheLookupOnItsConnectionIsNotLate(t *testing.T) {
 		}
 	}
 }
+
+// A member is evicted before its first fetch, and reads on until it is told.
+func TestFirstFetchAfterAnEviction(t *testing.T) {
+	for name, isMembers := range map[string]bool{"on the member's connection": true, "on another connection": false} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			m := w.join("g", "m", "c")
+			m.emit(model.EventEvicted, 0)
+			c := w.dial("c")
+			if isMembers {
+				c.last.Conn = m.from.Origin.(*Origin).Conn
+			}
+			c.fetch(0, 4).fetch(4, 4)
+			w.join("g", "m2", "d")
+			w.dial("d").fetch(4, 4).close()
+			if isMembers {
+				require.Empty(t, m.Skipped())
+				w.dial("d").fetch(5, 10)
+				requireFinding(t, m.Skipped(), "never sent offset 4,")
+			} else {
+				requireUncertain(t, m.Skipped(), "the records went to a removed member")
+			}
+		})
+	}
+}
+
+// The broker can read a fetch after the leave that its client has sent later.
+func TestFetchAfterALeaveIsNoDoubt(t *testing.T) {
+	w := newWorld()
+	m := w.join("g", "m", "c")
+	m.emit(model.EventLeft, 0)
+	w.dial("c").fetch(0, 10)
+	require.Empty(t, m.Skipped())
+
+	m = w.join("g", "m2", "c")
+	w.dial("other").fetch(4, 10)
+	m.emit(model.EventLeft, 0)
+	requireUncertain(t, m.Skipped(), "use the same client.id")
+}

@@ -10,14 +10,18 @@ import (
 )
 
 // NextOffset returns the offset after the last complete batch of a read that started at offset.
-// Each chunk starts with a batch. Only the last batch may be truncated; clients ignore it.
-func NextOffset(chunks [][]byte, offset int64) int64 {
+// Each chunk starts with a batch, and only the last batch may be partial. If the client reads partial
+// batches, the whole records of that one count too.
+func NextOffset(chunks [][]byte, offset int64, readsPartial bool) int64 {
 	const lengthAt, prefix = 8, 12 // a batch starts with its base offset and its length
 	for i := len(chunks) - 1; i >= 0; i-- {
 		var last partitionlog.Batch
 		for rest := chunks[i]; len(rest) >= prefix; {
 			size := prefix + int(binary.BigEndian.Uint32(rest[lengthAt:]))
 			if size > len(rest) {
+				if readsPartial {
+					offset = max(offset, afterWholeRecords(rest))
+				}
 				break
 			}
 			last, rest = rest[:size], rest[size:]
@@ -27,6 +31,30 @@ func NextOffset(chunks [][]byte, offset int64) int64 {
 		}
 	}
 	return offset
+}
+
+// afterWholeRecords returns the offset after the last whole record of a partial batch, or 0 if it has
+// none. No client can decode a part of a compressed batch.
+func afterWholeRecords(b partitionlog.Batch) int64 {
+	const headerSize, attributesSize = 61, 1
+	if len(b) <= headerSize || b.Codec() != 0 {
+		return 0
+	}
+	var last []byte
+	for rest := b[headerSize:]; ; {
+		size, n := binary.Varint(rest)
+		if n <= 0 || size <= attributesSize || size > int64(len(rest)-n) {
+			break
+		}
+		last, rest = rest[n:n+int(size)], rest[n+int(size):]
+	}
+	if last == nil {
+		return 0
+	}
+	// Corrupt can have changed any byte, so the result is limited to the batch.
+	_, timestampSize := binary.Varint(last[attributesSize:])
+	delta, _ := binary.Varint(last[attributesSize+max(timestampSize, 0):])
+	return min(b.BaseOffset()+delta, b.LastOffset()) + 1
 }
 
 // RecordsIn yields, in order, the offsets in s that hold records. It omits transaction markers and

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 )
 
 // recreateTopic deletes the topic and creates it again.
@@ -22,6 +23,10 @@ func (w *world) recreateTopic() {
 }
 
 func (w *world) deleteGroup(id string) {
+	w.l.Apply(&model.Event{Group: id, Kind: model.EventGroupDeleted}, &ownership.Sender{})
+}
+
+func (w *world) cleanUpGroup(id string) {
 	w.l.Apply(&model.Event{Group: id, Kind: model.EventGroupDeleted}, nil)
 }
 
@@ -34,6 +39,20 @@ func TestDeletedGroupsWithOneClientIDAreReleased(t *testing.T) {
 		w.join(fmt.Sprint("g", i+1), "m", "c")
 		w.dial("c").fetch(0, 10).close()
 		w.deleteGroup(fmt.Sprint("g", i))
+	}
+	runtime.GC()
+	require.True(t, first.Value() == nil, "the first group's account is still reachable")
+	runtime.KeepAlive(w)
+}
+
+// The cleanup keeps a group's accounts, but only as long as its findings.
+func TestExpiredGroupsWithOneClientIDAreReleased(t *testing.T) {
+	w := newWorld()
+	first := weak.Make(w.join("g0", "m", "c").accounts[orders0])
+	for i := range maxDeletedGroups + 100 {
+		w.join(fmt.Sprint("g", i+1), "m", "c")
+		w.dial("c").fetch(0, 10).close()
+		w.cleanUpGroup(fmt.Sprint("g", i))
 	}
 	runtime.GC()
 	require.True(t, first.Value() == nil, "the first group's account is still reachable")

@@ -3,6 +3,9 @@ package ledger
 import (
 	"math"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
 // Truncate records that the log lost its records from offset end on. Other records will reuse
@@ -60,6 +63,27 @@ func (a *account) furthest() int64 {
 
 // isStale reports whether a commit refers to records that the group was sent and the log then
 // lost. The consumer cannot know that yet, so the commit is not its mistake.
-func (a *account) isStale(offset int64) bool {
-	return slices.ContainsFunc(a.lost, func(s Span) bool { return s.From < offset && offset <= s.To }) && offset > a.furthest()
+func (g *Group) isStale(a *account, e *model.Event, log Log) bool {
+	advancesIntoLost := e.Offset > a.committed && a.lost.contains(e.Offset-1)
+	return a.reachedOnlyInLost(e.Offset) || (advancesIntoLost && g.namesLostEpoch(a, e, log))
+}
+
+// reachedOnlyInLost reports whether the group had reached an offset before a truncation, and has not
+// reached it again.
+func (a *account) reachedOnlyInLost(offset int64) bool {
+	return a.lost.contains(offset-1) && offset > a.furthest()
+}
+
+// namesLostEpoch reports whether the leader epoch of an applied commit ends before its offset. That shows
+// a stale commit even if the client has already fetched the records that reuse the offsets.
+func (g *Group) namesLostEpoch(a *account, e *model.Event, log Log) bool {
+	traits := g.Traits(e.Member)
+	if endsTransaction := e.Member == "" && e.Cause != ""; endsTransaction && a.last != nil {
+		traits = a.last.origin.Traits
+	}
+	if e.Kind != model.EventCommitted || !traits.Has(clientprofile.CommitsRecordEpoch) {
+		return false
+	}
+	end := log.EpochEnd(g.l.env.CommittedEpoch(g.id, a.tp))
+	return 0 <= end && end < e.Offset
 }

@@ -23,27 +23,41 @@ func isEager(assignor string) bool {
 // JoinRequested releases what a member's client has given up before its JoinGroup request. That
 // holds whether or not the coordinator accepts the request or starts a rebalance.
 func (g *Group) JoinRequested(req *kmsg.JoinGroupRequest, now time.Time) {
+	if len(req.Protocols) == 0 {
+		return
+	}
+	if d, hasDeparted := g.departed[req.MemberID]; hasDeparted {
+		for p := range g.unclaimed(req, d.member.protocol, d.held) {
+			delete(d.held, p)
+		}
+		g.Reinstate(req.MemberID, now)
+	}
 	m := g.members[req.MemberID]
-	if m == nil || !m.classic || len(req.Protocols) == 0 {
+	if m == nil || !m.classic {
 		return
 	}
 	g.expectAssignment(m)
+	reason := ""
+	if req.Reason != nil {
+		reason = *req.Reason
+	}
+	g.giveUp(m, g.unclaimed(req, m.protocol, m.held), g.loss(m, now, model.EventRejoined, reason), "before it rejoined")
+}
+
+// unclaimed returns the holdings that a client has given up before its JoinGroup request.
+func (g *Group) unclaimed(req *kmsg.JoinGroupRequest, assignor string, held map[*partition]*Holding) map[*partition]*Holding {
 	// The assignor in use decides. The others that the client offers say nothing about its state.
 	inUse := req.Protocols[max(0, slices.IndexFunc(req.Protocols, func(p kmsg.JoinGroupRequestProtocol) bool {
-		return p.Name == m.protocol
+		return p.Name == assignor
 	}))]
-	dropped := maps.Clone(m.held)
+	dropped := maps.Clone(held)
 	if len(dropped) > 0 && !isEager(inUse.Name) {
 		sub, _ := assignors.DecodeSubscription(inUse.Metadata) // an invalid one claims nothing
 		for _, tp := range sub.Owned {
 			delete(dropped, g.find(TopicPartition{tp.Topic, tp.Partition}))
 		}
 	}
-	reason := ""
-	if req.Reason != nil {
-		reason = *req.Reason
-	}
-	g.giveUp(m, dropped, g.loss(m, now, model.EventRejoined, reason), "before it rejoined")
+	return dropped
 }
 
 // JoinAccepted records the assignor that a JoinGroup response names. A cooperative client that is

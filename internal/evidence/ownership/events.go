@@ -58,8 +58,14 @@ func (g *Group) Apply(e *model.Event, from *Sender) {
 	}
 	g.follow(e)
 	g.env.Record(e)
-	if e.Kind == model.EventStable {
+	switch e.Kind {
+	case model.EventStable:
 		g.applyPlan(e.At)
+		g.noteStored()
+	case model.EventEmpty, model.EventGroupDeleted, model.EventConverted:
+		g.noteStored()
+	case model.EventLoaded:
+		g.reinstateRunning(e.At)
 	}
 }
 
@@ -121,6 +127,7 @@ func (g *Group) replace(e *model.Event, from *Sender) {
 		g.join(e, from)
 		return
 	}
+	g.noteReplacement(m)
 	g.reserve(m, g.lossOf(m, e))
 	delete(g.members, e.Replaces)
 	m.protocol, m.fenced = "", nil
@@ -245,6 +252,7 @@ func (g *Group) depart(m *member, e *model.Event) *model.Event {
 		}
 		return e
 	}
+	g.noteDeparture(m)
 	with := *e
 	with.Partitions = byTopic(g.remove(m, g.lossOf(m, e)))
 	return &with

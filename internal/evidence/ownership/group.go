@@ -17,7 +17,8 @@ type Group struct {
 	observer Observer
 	consumer bool // it is not a classic group, so the coordinator computes the assignment
 
-	members    map[string]*member // by the member ID of the current client
+	members    map[string]*member   // by the member ID of the current client
+	departed   map[string]departure // likewise
 	topics     map[string]*topic
 	deleted    map[string]Stamp // by topic name, the latest deletion
 	comparison comparison
@@ -39,6 +40,7 @@ type member struct {
 	classic   bool
 	protocol  string // the assignor of a classic client's latest JoinGroup response
 	isInRound bool   // it has got a JoinGroup response since the latest classic assignor run
+	isStored  bool   // the log has it as a member of a classic group
 	gone      bool   // it has left or was removed
 	fenced    *loss  // set from a fenced request until the client rejoins or a heartbeat succeeds
 
@@ -113,7 +115,10 @@ func (g *Group) acquire(m *member, p *partition, since Stamp, at time.Time) {
 			g.reportDoubleOwner(p, m, other, at)
 		}
 	}
-	h := &Holding{Client: m.client, Since: since, member: m}
+	g.hold(m, p, &Holding{Client: m.client, Since: since, member: m}, at)
+}
+
+func (g *Group) hold(m *member, p *partition, h *Holding, at time.Time) {
 	m.held[p], p.holdings = h, append(p.holdings, h)
 	g.endInterruption(p, m, at)
 }

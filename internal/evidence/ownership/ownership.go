@@ -36,6 +36,8 @@
 //   - it has stopped as a static classic member, and a rebalance has taken the partition from it;
 //   - the topic is deleted.
 //
+// If a load undoes the removal of a member whose client has kept its partitions, its holdings continue.
+//
 // A cooperative assignment that gives away a partition which a member has just claimed is a double
 // owner, even if that member releases it before the other acquires it.
 //
@@ -112,6 +114,9 @@ type Env interface {
 	MetadataVersion() int64
 	// HasMember reports whether the coordinator knows a member.
 	HasMember(group, member string) bool
+	// HasClient reports whether a member's client is known. After a load, a removed member has one only
+	// if that client still runs and has got no error for the removal.
+	HasClient(group, member string) bool
 	// AwaitsRevocation reports whether a classic member claims partitions that it must give up.
 	AwaitsRevocation(group string) bool
 	// Plan returns the stored assignment of a classic group's leader, by member ID and topic.

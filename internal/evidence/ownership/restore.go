@@ -30,6 +30,7 @@ func (g *Group) Restore(s model.State, now time.Time) {
 	g.assignorRan()
 	g.comparison.activeSince = -1 // which partitions its leader knew of is not stored
 	g.settle()
+	g.noteStored()
 }
 
 // Unidentified reports whether a member was restored and its client has not been seen since.

@@ -34,6 +34,7 @@ func (w *world) Topic(name string) (TopicID, int32) {
 }
 
 func (w *world) HasMember(_, member string) bool            { return w.known[member] }
+func (w *world) HasClient(_, member string) bool            { return w.known[member] && member != w.absent }
 func (w *world) Plan(string) map[string]map[string][]int32  { return w.plan }
 func (w *world) IsAbsent(_, member, _ string) bool          { return member == w.absent }
 func (w *world) Record(e *model.Event)                      { w.history = append(w.history, *e) }

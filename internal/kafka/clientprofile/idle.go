@@ -42,6 +42,7 @@ func connMaySend(key wire.Key, version int16, clientID string) bool {
 // always has a client ID and sends older versions. aiokafka counts as a Transport. That hides no
 // error, because it closes idle connections too.
 func (p *Profile) ObserveHeader(key wire.Key, version int16, clientID string) (changed bool) {
+	p.asksV0 = p.asksV0 || (key == wire.ApiVersions && version == 0)
 	switch p.pooling {
 	case noRequestYet:
 		p.pooling = notPooled

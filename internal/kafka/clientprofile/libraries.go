@@ -48,6 +48,9 @@ const (
 	ChecksSkippedAssignment
 	// OmitsOwnedPartitions means that its subscription has version 1, and ends before that version's field.
 	OmitsOwnedPartitions
+	// CommitsRecordEpoch means that the leader epoch of a commit is that of the record before its offset.
+	// sarama repeats the epoch of the commit at which it started.
+	CommitsRecordEpoch
 	// alwaysFetchesAgain means that the library has no call for a single fetch.
 	alwaysFetchesAgain
 	// asksForSessionByDefault means that even a single fetch asks for a fetch session.
@@ -85,17 +88,22 @@ var Libraries = []Library{
 		{RedialsKilledCoordinator, "TestFastForwardKeepsReconnectingClients"},
 		{RejoinsAfterFence, "TestAwaitStableWaitsForAFencedStaticMember"},
 		{ChecksSkippedAssignment, "TestAwaitStableWaitsForARestartedStaticLeader"},
+		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
-	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, nil},
+	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, []Evidence{
+		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
+	}},
 	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
 		{SkipsAssignments, "TestShortcutsChangeNoCallbackInJava"}, // with -all-callbacks
 		{SkipsAssignments, "TestScripts/consumer/shortcut_delayed_target"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResultInJava"},
+		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
 	{"librdkafka and its bindings", "2.14.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
 		{NeedsKafkaInterval, "TestShortcutsChangeNoCallback"},
 		{LosesAssignmentOnTimeout, "TestScripts/consumer/shortcut_resend_assignment"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResult"},
+		{CommitsRecordEpoch, "TestLibrdkafkaCommitsATruncatedRecord"},
 	}},
 	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},

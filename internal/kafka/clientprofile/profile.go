@@ -34,6 +34,7 @@ type Profile struct {
 	loops    bool   // it has used a fetch session, or its library has no call for a single fetch
 	likeConn bool   // the latest fetch may come from kafka-go's Conn
 	fetched  bool
+	asksV0   bool  // it has sent ApiVersions v0
 	listings uint8 // ListOffsets requests before the first fetch
 	pooling  pooling
 }
@@ -89,6 +90,13 @@ func (p *Profile) ObserveFetch(req *kmsg.FetchRequest) {
 	case req.Version > lastUnnamedSaramaFetch && req.SessionEpoch == 0:
 		p.loops = !p.named.Has(asksForSessionByDefault)
 	}
+}
+
+// ReadsPartialBatches reports whether the sender of the latest fetch delivers the whole records of a batch
+// that a response holds only in part. Only kafka-go's Conn does. sarama can send the same fetch without a
+// software name, but it then sends no ApiVersions request.
+func (p *Profile) ReadsPartialBatches(fetchVersion int16) bool {
+	return p.likeConn && p.asksV0 && fetchVersion == lastConnFetch
 }
 
 // WaitInRealTime returns the wait that the latest fetch would have asked for if computing took time.

@@ -5,21 +5,23 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 func TestTraitsOfSoftware(t *testing.T) {
 	const (
 		other = RandomMemberID | IncrementalCallbacks
-		java  = other | SkipsAssignments | alwaysFetchesAgain
-		rd    = other | NeedsKafkaInterval | LosesAssignmentOnTimeout | alwaysFetchesAgain
+		java  = other | SkipsAssignments | CommitsRecordEpoch | alwaysFetchesAgain
+		rd    = other | NeedsKafkaInterval | LosesAssignmentOnTimeout | CommitsRecordEpoch | alwaysFetchesAgain
 	)
 	for _, c := range []struct {
 		name, version string
 		want          Traits
 	}{
 		{"", "", DisconnectsToRejoin},
-		{"kgo", "1", other | RedialsKilledCoordinator | RejoinsAfterFence | ChecksSkippedAssignment},
-		{"kafka-python", "1", other},
+		{"kgo", "1", other | RedialsKilledCoordinator | RejoinsAfterFence | ChecksSkippedAssignment | CommitsRecordEpoch},
+		{"kafka-python", "1", other | CommitsRecordEpoch},
 		{"aiokafka", "1", other},
 		{"billing", "1", other},
 		{"sarama", "1", other | SharesBrokerLock | RejoinsAfterFence | asksForSessionByDefault},
@@ -50,5 +52,28 @@ func TestTraitsOfJoinDependOnItsVersion(t *testing.T) {
 		assert.Equal(t, v >= 4, named.Traits(join).Has(RetriesMemberIDRequired), "v%d", v)
 		assert.False(t, anonymous.Traits(join).Has(RetriesMemberIDRequired), "v%d", v)
 		assert.True(t, anonymous.Traits(join).Has(DisconnectsToRejoin), "v%d", v)
+	}
+}
+
+func TestOnlyKafkaGoReadsPartialBatches(t *testing.T) {
+	for name, c := range map[string]struct {
+		software    string
+		apiVersions int16 // -1 for none
+		fetch       int16
+		want        bool
+	}{
+		"kafka-go":       {"", 0, 10, true},
+		"old sarama":     {"", -1, 10, false},
+		"an older fetch": {"", 0, 4, false},
+		"a newer fetch":  {"", 0, 11, false},
+		"a named client": {"kgo", 0, 10, false},
+	} {
+		var p Profile
+		p.Identify(c.software, "")
+		if c.apiVersions >= 0 {
+			p.ObserveHeader(wire.ApiVersions, c.apiVersions, "c")
+		}
+		p.ObserveFetch(&kmsg.FetchRequest{Version: c.fetch, Topics: []kmsg.FetchRequestTopic{{Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
+		assert.Equal(t, c.want, p.ReadsPartialBatches(c.fetch), name)
 	}
 }
