@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	kafkago "github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -99,4 +100,24 @@ func TestWaitBeforeTheAssignmentOfANewMember(t *testing.T) {
 		require.Empty(t, f.g.Assignment()["next"])
 		require.Error(t, f.g.LagAtMost(canceled(t), 0))
 	})
+}
+
+// On Kafka, each fetch times out, and the reader keeps its connection.
+func TestKafkaGoWaitsForAnOpenTransaction(t *testing.T) {
+	t.Parallel()
+	f := start(t, 1)
+	producer := f.client("producer", kgo.TransactionalID("producer"))
+	require.NoError(t, producer.BeginTransaction())
+	require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: "in"}).FirstErr())
+	fetches := f.k.On(fakekafka.Fetch).Observe(func(*fakekafka.Call) {})
+	r := kafkago.NewReader(kafkago.ReaderConfig{Brokers: f.k.Addrs(), GroupID: "g", Topic: "in", IsolationLevel: kafkago.ReadCommitted})
+	t.Cleanup(func() { _ = r.Close() })
+	fetches.AwaitCount(t, 3)
+	require.Zero(t, r.Stats().Errors)
+	f.g.AwaitFetching(t)
+
+	require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+	m, err := r.FetchMessage(t.Context())
+	require.NoError(t, err)
+	require.EqualValues(t, 2, m.HighWaterMark)
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	kafkago "github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -132,4 +133,25 @@ func TestAwaitIdleGivesUpOnALostJoin(t *testing.T) {
 		require.NoError(t, f.g.ReloadCoordinator())
 		require.NoError(t, f.k.Idle(canceled(t)), "the join has had its time")
 	})
+}
+
+// kafka-go sends LeaveGroup after the error, although it joins again.
+func TestAwaitIdleWaitsForKafkaGoAfterALostJoin(t *testing.T) {
+	t.Parallel()
+	f := start(t, 1, fakekafka.WaitLimit(time.Minute))
+	f.fill(1)
+	barrier := f.g.Hold(fakekafka.Sync)
+	f.k.Go("a", func(ctx context.Context, p *fakekafka.Process) error {
+		r := kafkago.NewReader(kafkago.ReaderConfig{Brokers: p.Addrs(), GroupID: "g", Topic: "in", JoinGroupBackoff: time.Second})
+		defer r.Close()
+		for ctx.Err() == nil {
+			_, _ = r.ReadMessage(ctx)
+		}
+		return nil
+	})
+	barrier.Await(t)
+	require.NoError(t, f.k.Broker(1).Restart())
+	barrier.Release()
+	f.k.AwaitIdle(t)
+	f.g.RequireCommitted(t, "in", 0, 1)
 }

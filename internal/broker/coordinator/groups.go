@@ -3,7 +3,6 @@ package coordinator
 import (
 	"math/rand/v2"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -30,7 +29,6 @@ type Groups struct {
 	observer  Observer
 	onDeleted func(group string) // may be nil
 	tickets   groups.Ticket      // the last one that was issued
-	loads     atomic.Uint64
 	coldStart coldStart
 
 	onHeartbeat func(group string) // may be nil
@@ -75,7 +73,6 @@ type shard struct {
 
 	loadedAt    time.Time     // wall-clock time
 	loadedAfter groups.Ticket // the last one that was issued before that
-	load        uint64        // see Groups.Loads
 }
 
 // Writable implements members.Shard.
@@ -225,7 +222,7 @@ func (co *Groups) unload(now time.Time, sh *shard, moved bool) {
 // load replays the partition's log into a fresh shard.
 func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
-	sh.loadedAt, sh.loadedAfter, sh.load = time.Now(), co.tickets, co.loads.Add(1)
+	sh.loadedAt, sh.loadedAfter = time.Now(), co.tickets
 	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{
@@ -253,17 +250,12 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	co.evictReplaced(now, sh)
 }
 
-// Loads returns how many shards have been loaded so far. Any goroutine may call it.
-func (co *Groups) Loads() uint64 { return co.loads.Load() }
-
-// ReplacedSince reports whether a group has lost the shard that it had when Loads returned a count.
-// loadedAt is zero while it has no other.
-func (co *Groups) ReplacedSince(group string, loads uint64) (loadedAt time.Time, isReplaced bool) {
-	sh := co.shardNow(group)
-	if sh == nil {
-		return time.Time{}, true
+// LoadedAt returns the wall-clock time at which a group's shard was loaded, or zero if it has none.
+func (co *Groups) LoadedAt(group string) time.Time {
+	if sh := co.shardNow(group); sh != nil {
+		return sh.loadedAt
 	}
-	return sh.loadedAt, sh.load > loads
+	return time.Time{}
 }
 
 // replay feeds a partition's log to a shard.

@@ -237,6 +237,7 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 			return nil, err
 		}
 		f.readAll()
+		f.hideWithheld()
 	}
 
 	if !f.build(func(int) bool { return true }) {

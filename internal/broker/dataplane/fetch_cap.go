@@ -23,3 +23,20 @@ func (f *fetchOp) waitCap() (time.Duration, <-chan struct{}) {
 	}
 	return limit, nil
 }
+
+// hideWithheld makes a capped response look to kafka-go's Reader like one after its full wait. If the high
+// watermark of an empty response is beyond the fetch offset, as during an open transaction, the Reader
+// expects records. Before its deadline it then reports an error and reconnects, and afterwards it only
+// fetches again.
+func (f *fetchOp) hideWithheld() {
+	isReader := f.r.Session.IsConnFetch(f.r.Version) && f.r.Session.FetchesAgain(f.member)
+	if !isReader || !f.committed || f.bytes > 0 || f.mustRespond {
+		return
+	}
+	if limit, _ := f.waitCap(); limit == 0 || limit >= f.maxWait {
+		return
+	}
+	for i, t := range f.targets {
+		f.parts[i].HighWatermark = min(f.parts[i].HighWatermark, t.part.FetchOffset)
+	}
+}

@@ -232,7 +232,8 @@ func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartit
 			f.recordBlocked(l, end <= part.FetchOffset && part.FetchOffset < got.HighWatermark)
 		}
 	}
-	next := ledger.NextOffset(out.Records, part.FetchOffset, f.r.Session.ReadsPartialBatches(f.r.Version))
+	readsPartialBatches := f.r.Session.IsConnFetch(f.r.Version) // other clients discard them
+	next := ledger.NextOffset(out.Records, part.FetchOffset, readsPartialBatches)
 	if t.unread && res.bytes > 0 && f.bytes+int64(res.bytes) < f.minBytes {
 		res.withheld, next = next, part.FetchOffset // the request may wait, so nothing is sent yet
 	}

@@ -27,7 +27,6 @@ type startup struct {
 	Supervision
 	expected map[string]bool // the groups that the application was in before
 	joined   map[string]bool
-	joining  map[string]unfinishedJoin // by group
 	limit    *time.Timer
 	limitAt  time.Time // when limit fires
 	restart  bool      // it is not the first incarnation
@@ -37,6 +36,8 @@ type startup struct {
 	disregardedBy []string  // the groups whose waits no longer expect it to join
 	neverJoins    []string  // see ExpectNoJoin
 	workedFirst   bool      // it produced or fetched before it joined its first group
+
+	firstJoins map[string]firstJoin // by group
 
 	connectedBefore bool // a client has connected to an earlier incarnation
 }

@@ -15,9 +15,9 @@ func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protoc
 		return nil, transport.NoResponse("the connection was cut before the request was handled")
 	}
 	noteWork(r)
-	reg.noteJoinRequest(r)
+	reg.noteJoin(r, nil)
 	resp, err := next(r)
-	reg.noteJoinResult(r, resp)
+	reg.noteJoin(r, resp)
 	reg.noteOutsider(r, resp)
 	switch resp := resp.(type) {
 	case *kmsg.JoinGroupResponse:

@@ -38,7 +38,7 @@ func (c *Checker) Busy(explain bool) (busy []string) {
 			busy = append(busy, "group "+display.Name(lag.g.ID)+" has "+lag.String())
 		}
 	}
-	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.lostJoins(c.inScope), c.busyProcesses())
+	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.unfinishedJoins(c.inScope), c.busyProcesses())
 }
 
 // busy describes why a group is not caught up. It also returns the lag, if it has measured that.

@@ -19,16 +19,19 @@ func (g group) returningProcesses() (all []string) {
 			all = append(all, p.String())
 		}
 	}
-	return append(all, g.lostJoins(func(id string) bool { return id == g.ID })...)
+	return append(all, g.unfinishedJoins(func(id string) bool { return id == g.ID })...)
 }
 
-// lostJoins describes the processes that are about to repeat a join that the coordinator has lost.
-func (c *Checker) lostJoins(ofGroup func(id string) bool) (all []string) {
-	for _, j := range c.broker.Processes.LostJoins(ofGroup) {
-		g, exists := c.group(j.Group)
-		hasReturned := (exists && g.memberProcesses()[j.FullName]) || c.keptOut(j.Group, j.Name)
+// unfinishedJoins describes the processes that have no member, and are about to continue their first join.
+func (c *Checker) unfinishedJoins(ofGroup func(id string) bool) (all []string) {
+	withMember := map[string]map[string]bool{} // by group
+	for _, j := range c.broker.Processes.UnfinishedJoins(ofGroup) {
+		if withMember[j.Group] == nil {
+			g, _ := c.group(j.Group)
+			withMember[j.Group] = g.memberProcesses()
+		}
 		switch {
-		case hasReturned:
+		case withMember[j.Group][j.FullName], c.keptOut(j.Group, j.Name):
 		case c.mayStillReact(j.Since):
 			all = append(all, j.String())
 		default:

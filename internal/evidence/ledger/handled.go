@@ -21,6 +21,7 @@ import (
 const (
 	maxLapses     = 16 // described for one partition; later ones are counted
 	maxLapseSpans = 16 // ranges that are kept for one lapse
+	maxExcused    = 64 // ranges without a record that are kept for late reports
 )
 
 // reports holds one group's handlings. They outlive their topics, and the group's deletion.
@@ -46,8 +47,10 @@ type handling struct {
 	mu     sync.Mutex
 	polled spans
 	marked bool // a handler has reported a record
-	// handled also has the offsets below excusedTo that held no record when a commit passed them.
+	// handled also has the offsets that held no record when a commit passed them. excused has the latest
+	// of those that no handler has reported. It lacks those below excusedTo.
 	handled   spans
+	excused   spans
 	excusedTo int64
 	lapses    []lapse
 	omitted   int // lapses beyond maxLapses
@@ -164,8 +167,9 @@ search:
 	case len(records) == 0:
 		for _, s := range gaps {
 			h.handled.add(s) // joins the ranges around transaction markers
-			h.excusedTo = max(h.excusedTo, s.To)
+			h.excused.add(s)
 		}
+		h.limitExcused()
 	case full:
 		h.omitted++
 	default:
@@ -175,11 +179,18 @@ search:
 	}
 }
 
+func (h *handling) limitExcused() {
+	if extra := len(h.excused) - maxExcused; extra > 0 {
+		h.excusedTo = max(h.excusedTo, h.excused[extra-1].To)
+		h.excused = h.excused[extra:]
+	}
+}
+
 func (h *handling) truncate(end int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	gone := spans{{end, math.MaxInt64}}
-	h.polled, h.handled = h.polled.minus(gone), h.handled.minus(gone)
+	h.polled, h.handled, h.excused = h.polled.minus(gone), h.handled.minus(gone), h.excused.minus(gone)
 }
 
 func (h *handling) findings() (all []Finding) {

@@ -30,6 +30,11 @@ func (h *handling) markHandled(offset int64, log Log) {
 		h.handled.add(s)
 		return
 	}
+	if h.excused.contains(offset) { // its client fetched it before compaction removed it
+		h.excused = h.excused.minus(spans{s})
+		h.limitExcused()
+		return
+	}
 	if offset < h.excusedTo {
 		if _, ok := firstRecord(log, s); !ok {
 			h.doubtful.add(offset, log.Now())

@@ -43,11 +43,36 @@ func (compacted) Records(s Span) iter.Seq[Span] { return slices.Values(spans{s}.
 
 func (c compacted) WithPartition(_ TopicPartition, fn func(*Partition, Log)) { fn(c.p, c) }
 
-func TestLateReportOfARemovedRecordIsUncertain(t *testing.T) {
+func TestLateReportOfARemovedRecordIsItsFirst(t *testing.T) {
 	m, _ := fetchedFrom(0)
 	m.w.l.env = compacted{m.w}
 	m.handle(1)
 	m.commit(2)
+	m.handle(0)
+	require.Empty(t, m.NotHandledOnce())
+	m.handle(0)
+	requireFinding(t, m.NotHandledOnce(), "offset 0 handled more than once")
+}
+
+// sparse is a log that has records only at odd offsets.
+type sparse struct{ *world }
+
+func (sparse) Records(s Span) iter.Seq[Span] {
+	return func(yield func(Span) bool) {
+		for offset := s.From | 1; offset < s.To && yield(Span{offset, offset + 1}); offset += 2 {
+		}
+	}
+}
+
+func (s sparse) WithPartition(_ TopicPartition, fn func(*Partition, Log)) { fn(s.p, s) }
+
+func TestVeryLateReportOfARemovedRecordIsUncertain(t *testing.T) {
+	m, _ := fetchedFrom(0)
+	m.w.l.env, m.w.end = sparse{m.w}, 1<<40
+	for i := range int64(maxExcused + 1) {
+		m.handle(2*i + 1)
+		m.commit(2*i + 2)
+	}
 	m.handle(0)
 	requireCannotCheck(t, m.NotHandledOnce(), "offset 0 of orders-0")
 }

@@ -92,10 +92,9 @@ func (p *Profile) ObserveFetch(req *kmsg.FetchRequest) {
 	}
 }
 
-// ReadsPartialBatches reports whether the sender of the latest fetch delivers the whole records of a batch
-// that a response holds only in part. Only kafka-go's Conn does. sarama can send the same fetch without a
-// software name, but it then sends no ApiVersions request.
-func (p *Profile) ReadsPartialBatches(fetchVersion int16) bool {
+// IsConnFetch reports whether the latest fetch comes from kafka-go's Conn. sarama can send the same fetch
+// without a software name, but it then sends no ApiVersions request.
+func (p *Profile) IsConnFetch(fetchVersion int16) bool {
 	return p.likeConn && p.asksV0 && fetchVersion == lastConnFetch
 }
 

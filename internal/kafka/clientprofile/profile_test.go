@@ -55,7 +55,7 @@ func TestTraitsOfJoinDependOnItsVersion(t *testing.T) {
 	}
 }
 
-func TestOnlyKafkaGoReadsPartialBatches(t *testing.T) {
+func TestOnlyKafkaGoSendsAConnFetch(t *testing.T) {
 	for name, c := range map[string]struct {
 		software    string
 		apiVersions int16 // -1 for none
@@ -74,6 +74,6 @@ func TestOnlyKafkaGoReadsPartialBatches(t *testing.T) {
 			p.ObserveHeader(wire.ApiVersions, c.apiVersions, "c")
 		}
 		p.ObserveFetch(&kmsg.FetchRequest{Version: c.fetch, Topics: []kmsg.FetchRequestTopic{{Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
-		assert.Equal(t, c.want, p.ReadsPartialBatches(c.fetch), name)
+		assert.Equal(t, c.want, p.IsConnFetch(c.fetch), name)
 	}
 }
