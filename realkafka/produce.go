@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -51,9 +52,10 @@ func (c *cluster) ProduceTo(topic string, partition int32, records []partitionlo
 	if err != nil {
 		return 0, err
 	}
-	defer producer.Close()
+	closeProducer := sync.OnceFunc(producer.Close) // two calls at once would race
+	defer closeProducer()
 	for i, batch := range batches {
-		offset, err := send(producer, topic, partition, batch)
+		offset, err := send(producer, closeProducer, topic, partition, batch)
 		if err != nil {
 			return 0, err
 		}
@@ -117,7 +119,7 @@ func maxEncodedSize(r partitionlog.Record) int {
 }
 
 // send writes one batch and returns its first offset.
-func send(producer *kgo.Client, topic string, partition int32, records []partitionlog.Record) (int64, error) {
+func send(producer *kgo.Client, abort func(), topic string, partition int32, records []partitionlog.Record) (int64, error) {
 	batch := make([]*kgo.Record, len(records))
 	for i, r := range records {
 		batch[i] = &kgo.Record{Topic: topic, Partition: partition, Key: r.Key, Value: r.Value}
@@ -131,7 +133,7 @@ func send(producer *kgo.Client, topic string, partition int32, records []partiti
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	// An idempotent producer ignores its context while a request is in flight.
-	defer context.AfterFunc(ctx, producer.Close)()
+	defer context.AfterFunc(ctx, abort)()
 	err := producer.ProduceSync(ctx, batch...).FirstErr()
 	return batch[0].Offset, err
 }

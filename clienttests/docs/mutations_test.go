@@ -56,7 +56,7 @@ const (
 
 	franzWrite  = "if err := cl.ProduceSync(ctx, results...).FirstErr()"
 	franzCommit = "return cl.CommitRecords(ctx, orders...)"
-	franzLeave  = "defer cl.CloseAllowingRebalance()"
+	franzLeave  = "defer closeClient()"
 	franzConfig = "kgo.DisableAutoCommit(),"
 	franzNext   = "cl.AllowRebalance()"
 

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -66,9 +67,10 @@ func Run(ctx context.Context, getenv func(string) string, opts ...kgo.Opt) error
 	if err != nil {
 		return err
 	}
-	defer cl.CloseAllowingRebalance() // leaves the group
+	closeClient := sync.OnceFunc(cl.CloseAllowingRebalance) // two calls at once would race
+	defer closeClient()                                     // leaves the group
 	// In an outage, no context ends a write that the broker may have received. Only Close does.
-	defer context.AfterFunc(work, cl.CloseAllowingRebalance)()
+	defer context.AfterFunc(work, closeClient)()
 
 	for {
 		fetches := cl.PollRecords(ctx, 100)

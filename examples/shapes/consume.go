@@ -5,6 +5,7 @@ package shapes
 import (
 	"context"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -28,9 +29,10 @@ func consume(ctx context.Context, brokers, group string, topics []string, handle
 	if err != nil {
 		return err
 	}
-	defer cl.CloseAllowingRebalance()
+	closeClient := sync.OnceFunc(cl.CloseAllowingRebalance) // two calls at once would race
+	defer closeClient()
 	// In an outage, no context ends a write that the broker may have received. Only Close does.
-	defer context.AfterFunc(work, cl.CloseAllowingRebalance)()
+	defer context.AfterFunc(work, closeClient)()
 	for {
 		fetches := cl.PollRecords(ctx, 100)
 		if ctx.Err() != nil {

@@ -27,6 +27,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -75,9 +76,10 @@ func Run(ctx context.Context, getenv func(string) string) error {
 	if err != nil {
 		return fmt.Errorf("create client: %w", err)
 	}
-	defer session.Close()
+	closeSession := sync.OnceFunc(session.Close) // two calls at once would race
+	defer closeSession()
 	// In an outage, no context ends a write that the broker may have received. Only Close does.
-	defer context.AfterFunc(work, session.Close)()
+	defer context.AfterFunc(work, closeSession)()
 
 	// Abort any transaction that the previous run left open, because it blocks consumers.
 	_, _, err = session.Client().ProducerID(ctx)
