@@ -92,7 +92,8 @@ func TestSoftwareTestsAreSeen(t *testing.T) {
 func TestLibrariesNameTestedVersionsAndExistingTests(t *testing.T) {
 	manifests := concat(t, "clienttests/go.mod", "clienttests/java/pom.xml", "clienttests/node/package.json",
 		"clienttests/python/requirements.txt", "clients/python/tests/requirements.txt")
-	tests := concat(t, "clienttests/*_test.go", "clienttests/assertions/*_test.go", "clienttests/controls/*_test.go", "groups/*_test.go")
+	tests := concat(t, "clienttests/*_test.go", "clienttests/assertions/*_test.go", "clienttests/controls/*_test.go",
+		"clienttests/incidents/*_test.go", "groups/*_test.go")
 	for _, l := range append([]clientprofile.Library{clientprofile.AnyNamed}, clientprofile.Libraries...) {
 		assert.True(t, strings.Contains(manifests, l.Version), "no test runs %s %s", l.Name, l.Version)
 		for _, e := range l.Evidence {
