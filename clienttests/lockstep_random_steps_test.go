@@ -126,6 +126,10 @@ var scriptSteps = []scriptStep{
 		r.k.FastForward(r.rebalance + 10*time.Second) // the skip must also cover the slowest SyncGroup
 		r.requireCorrectClients()
 		r.startAgain(in)
+		if returnAfterRound.applies(r.deployment) {
+			r.settle()
+			r.expire()
+		}
 	}},
 
 	{"migrate", ifMigrates, (*scriptRun).migrate},

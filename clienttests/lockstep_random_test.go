@@ -85,6 +85,7 @@ const (
 	stickyWithSeveralTopics exclusion = "franz-go, `cooperative-sticky` with several topics"
 	faultBeforeOffsets      exclusion = "if the coordinator fails before they have fetched their offsets"
 	timeoutsEndTogether     exclusion = "its session ends within seconds of the rebalance timeout"
+	returnAfterRound        exclusion = "returns after a round has ended without it"
 	slowRejoin              exclusion = "needs more than 6 s to rejoin"
 	slowReconnect           exclusion = "needs more than 6 s to reconnect"
 	rejoinWhileClosing      exclusion = "can rejoin while it closes"
@@ -99,6 +100,8 @@ func (e exclusion) applies(d deployment) bool {
 		return d.session > d.rebalance && d.session < d.rebalance+30*time.Second
 	case slowReconnect:
 		return true
+	case returnAfterRound:
+		return d.static
 	case faultBeforeOffsets:
 		return d.client.name == "sarama" || d.client.name == "kafka-go"
 	}
@@ -110,7 +113,9 @@ func TestExclusionsOfRandomScriptsAreDocumented(t *testing.T) {
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "### What can still vary")
 	section, _, _ = strings.Cut(section, "\n#")
-	for _, e := range []exclusion{stickyWithSeveralTopics, faultBeforeOffsets, timeoutsEndTogether, slowRejoin, slowReconnect, rejoinWhileClosing} {
+	for _, e := range []exclusion{
+		stickyWithSeveralTopics, faultBeforeOffsets, timeoutsEndTogether, returnAfterRound, slowRejoin, slowReconnect, rejoinWhileClosing,
+	} {
 		require.Contains(t, section, string(e))
 	}
 }
