@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Abort aborts the open transaction of an ID as its timeout would. cause appears in the event.
+// Abort aborts the open transaction of an ID, as its timeout would. The event reports cause.
 func (s *Shard) Abort(now time.Time, id, cause string) (Effects, error) {
 	e, err := s.controllable(id, true)
 	if err == nil {
@@ -19,7 +19,7 @@ func (s *Shard) Abort(now time.Time, id, cause string) (Effects, error) {
 func (s *Shard) Fence(now time.Time, id string) (Effects, error) {
 	e, err := s.controllable(id, false)
 	if err == nil {
-		s.nextEpoch(now, e, e.timeoutMs, nobody) // cannot fail for a new producer on a writable log
+		s.nextEpoch(now, e, e.timeoutMs, noProducer) // cannot fail for a new producer on a writable log
 	}
 	return s.end(), err
 }
@@ -33,7 +33,8 @@ func (s *Shard) Expire(id string) (Effects, error) {
 	return s.end(), err
 }
 
-// controllable returns an ID's entry if it can be changed now and has, or lacks, an open transaction.
+// controllable returns the entry of an ID, or an error if the entry cannot be changed now. The ID
+// must have an open transaction if open is true, and none otherwise.
 func (s *Shard) controllable(id string, open bool) (*entry, error) {
 	switch e := s.entries[id]; {
 	case e == nil:

@@ -6,16 +6,15 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// EndTxn commits or aborts a transaction. From request version 5 it increments the epoch and
-// returns the producer's new identity (KIP-890). Earlier versions return -1 for both ID and
-// epoch.
+// EndTxn commits or aborts a transaction. From request version 5, it increments the epoch and
+// returns the producer's new identity (KIP-890). Earlier versions return -1 for both ID and epoch.
 func (s *Shard) EndTxn(now time.Time, id string, p Producer, commit bool, version int16) (Producer, int16, Effects) {
 	e := s.entries[id]
 	switch {
 	case id == "":
-		return nobody, errcode.InvalidRequest, s.end()
+		return noProducer, errcode.InvalidRequest, s.end()
 	case e == nil:
-		return nobody, errcode.InvalidProducerIDMapping, s.end()
+		return noProducer, errcode.InvalidProducerIDMapping, s.end()
 	}
 	cause := "EndTxn: abort"
 	if commit {
@@ -25,17 +24,18 @@ func (s *Shard) EndTxn(now time.Time, id string, p Producer, commit bool, versio
 		code := e.endClassic(p, commit)
 		if code == errcode.None && e.state == Ongoing {
 			if s.readOnly {
-				return nobody, errcode.CoordinatorNotAvailable, s.end()
+				return noProducer, errcode.CoordinatorNotAvailable, s.end()
 			}
 			s.prepare(now, e, commit, 0, cause)
 		}
-		return nobody, code, s.end()
+		return noProducer, code, s.end()
 	}
-	answer, code := s.endRaising(now, e, p, commit, cause)
-	return answer, code, s.end()
+	result, code := s.endWithEpochBump(now, e, p, commit, cause)
+	return result, code, s.end()
 }
 
-// endClassic is the table of EndTxn v0-v4; None in state Ongoing means that the transaction ends now.
+// endClassic returns the error code for EndTxn v0 to v4. If the code is None and the state is
+// Ongoing, the caller must end the transaction.
 func (e *entry) endClassic(p Producer, commit bool) int16 {
 	switch {
 	case e.producer != p.ID:
@@ -68,29 +68,30 @@ func (e *entry) endClassic(p Producer, commit bool) int16 {
 	return errcode.InvalidTxnState
 }
 
-// endRaising is the table of EndTxn v5. A retry is a request whose first sending has taken effect: the entry is an epoch ahead.
-func (s *Shard) endRaising(now time.Time, e *entry, p Producer, commit bool, cause string) (Producer, int16) {
+// endWithEpochBump handles EndTxn v5. A request is a retry if its first attempt has taken effect.
+// The entry is then one epoch ahead of the request, or has moved to a new producer ID.
+func (s *Shard) endWithEpochBump(now time.Time, e *entry, p Producer, commit bool, cause string) (Producer, int16) {
 	newIDRetry := p.ID == e.previous && p.Epoch == maxEpoch-1 && e.epoch == 0
 	retry := e.producer == p.ID && e.epoch == p.Epoch+1 || newIDRetry
 	same := e.epoch == p.Epoch
 	switch {
 	case e.ending:
-		return nobody, errcode.ConcurrentTransactions
+		return noProducer, errcode.ConcurrentTransactions
 	case e.producer != p.ID && !newIDRetry:
-		return nobody, errcode.InvalidProducerIDMapping
+		return noProducer, errcode.InvalidProducerIDMapping
 	}
 	switch e.state {
 	case Ongoing, Empty:
 		if !same || newIDRetry {
-			return nobody, errcode.ProducerFenced
+			return noProducer, errcode.ProducerFenced
 		}
 	case PrepareCommit, PrepareAbort:
 		if !retry {
-			return nobody, errcode.ProducerFenced
+			return noProducer, errcode.ProducerFenced
 		}
 	default:
 		if !same && !retry {
-			return nobody, errcode.ProducerFenced
+			return noProducer, errcode.ProducerFenced
 		}
 	}
 	current := Producer{e.producer, e.epoch}
@@ -99,29 +100,29 @@ func (s *Shard) endRaising(now time.Time, e *entry, p Producer, commit bool, cau
 		return s.decide(now, e, commit, cause)
 	case Empty:
 		if commit {
-			return nobody, errcode.InvalidTxnState
+			return noProducer, errcode.InvalidTxnState
 		}
 		return s.decide(now, e, false, cause)
 	case PrepareCommit, PrepareAbort:
 		if commit == (e.state == PrepareCommit) {
-			return nobody, errcode.ConcurrentTransactions
+			return noProducer, errcode.ConcurrentTransactions
 		}
-		return nobody, errcode.InvalidTxnState
+		return noProducer, errcode.InvalidTxnState
 	}
 	done := commit == (e.state == CompleteCommit)
 	switch {
 	case retry && done:
 		return current, errcode.None
 	case retry || commit:
-		return nobody, errcode.InvalidTxnState
+		return noProducer, errcode.InvalidTxnState
 	}
 	return s.decide(now, e, false, cause)
 }
 
-// decide is prepare for EndTxn v5.
+// decide calls prepare for EndTxn v5, unless the log is read-only.
 func (s *Shard) decide(now time.Time, e *entry, commit bool, cause string) (Producer, int16) {
 	if s.readOnly {
-		return nobody, errcode.CoordinatorNotAvailable
+		return noProducer, errcode.CoordinatorNotAvailable
 	}
-	return s.prepare(now, e, commit, raisesEpoch, cause), errcode.None
+	return s.prepare(now, e, commit, epochBumpVersion, cause), errcode.None
 }

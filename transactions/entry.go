@@ -10,7 +10,7 @@ import (
 // State is the state of a transactional ID.
 type State int8
 
-// The states, in the numbers of __transaction_state.
+// The states, numbered as in __transaction_state.
 const (
 	Empty          State = 0
 	Ongoing        State = 1
@@ -20,10 +20,10 @@ const (
 	CompleteAbort  State = 5
 )
 
-// stateNames are the names on the wire by number, those included that an entry never shows.
+// stateNames lists Kafka's state names by number. No entry ever has one of the last two states.
 var stateNames = [...]string{"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead", "PrepareEpochFence"}
 
-// String is Kafka's name of the state.
+// String returns Kafka's name for the state.
 func (s State) String() string { return stateNames[s] }
 
 // KnownState reports whether a name is a valid state.
@@ -39,34 +39,36 @@ func comparePartitions(a, b TopicPartition) int {
 	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 }
 
-// The last epoch that is given to a producer is one less than the largest there is: that one fences the last one's transaction.
+// A producer gets at most the epoch maxEpoch-1. maxEpoch is reserved for the markers that end that
+// producer's last transaction and fence it.
 const (
 	noProducerID    int64 = -1
 	noProducerEpoch int16 = -1
 	maxEpoch        int16 = 1<<15 - 1
 )
 
-// entry is what the coordinator knows of one transactional id: what its record holds, and beside it what is lost when the coordinator moves.
+// entry is the coordinator's state for one transactional ID. The fields up to clientTV are stored
+// in the log. The others are lost when the coordinator moves.
 type entry struct {
 	id         string
 	producer   int64
-	previous   int64 // the producer id before the last change
-	next       int64 // put aside until the transaction completes, -1 for none
-	epoch      int16 // -1 before the first answer
+	previous   int64 // the producer ID before the last change
+	next       int64 // the producer ID to use once the transaction completes, or -1
+	epoch      int16 // -1 until InitProducerID has assigned an epoch
 	timeoutMs  int32
 	state      State
-	partitions []TopicPartition // ascending
-	started    int64            // ms, -1: never
-	updated    int64            // ms
-	clientTV   int16            // transaction version of the client's requests
+	partitions []TopicPartition // sorted
+	started    int64            // Unix milliseconds, or -1 if no transaction has started
+	updated    int64            // Unix milliseconds
+	clientTV   int16            // the transaction version of the client's requests
 
-	lastEpoch int16 // the epoch before a bump that the client may not have heard of, -1
-	ending    bool  // markers are outstanding: the Complete state is pending
-	markers   []TopicPartition
-	givenUp   bool // a marker was refused: the entry stays pending until the coordinator moves
+	lastEpoch      int16 // the epoch before a bump whose response the client may have missed, or -1
+	ending         bool  // markers are outstanding, so the Complete state is pending
+	markers        []TopicPartition
+	markerRejected bool // the entry stays pending until the coordinator moves
 }
 
-// exhausted: there is no further epoch that could be given to a producer.
+// exhausted reports whether the producer ID has no further epoch for a producer.
 func (e *entry) exhausted() bool { return e.epoch >= maxEpoch-1 }
 
 func (e *entry) has(p TopicPartition) bool {
@@ -74,7 +76,7 @@ func (e *entry) has(p TopicPartition) bool {
 	return ok
 }
 
-// with is the entry's partitions and more.
+// with returns the sorted union of the entry's partitions and more.
 func (e *entry) with(more []TopicPartition) []TopicPartition {
 	all := append(slices.Clone(e.partitions), more...)
 	sorted.Func(all, comparePartitions)

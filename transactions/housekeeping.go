@@ -7,7 +7,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// AbortTimedOut fences and aborts the transactions that are open for longer than their timeout.
+// AbortTimedOut aborts each transaction that has been open for longer than its timeout, and fences
+// its producer.
 func (s *Shard) AbortTimedOut(now time.Time) Effects {
 	if s.readOnly {
 		return s.end()
@@ -40,18 +41,21 @@ func (s *Shard) remove(e *entry) {
 	s.fx.Events = append(s.fx.Events, Event{e.id, e.producer, e.epoch, e.state, "expired and removed"})
 }
 
-// Description is an id as DescribeTransactions and ListTransactions show it. It is a value.
+// Description is the state of a transactional ID, as DescribeTransactions and ListTransactions
+// report it. It shares no memory with the shard.
 type Description struct {
 	TransactionalID string
 	State           State
 	Producer        Producer
 	TimeoutMs       int32
-	StartTimestamp  int64 // ms; -1: never
-	// Partitions are those added; while the transaction ends, those that lack their marker.
+	StartTimestamp  int64 // Unix milliseconds, or -1 if no transaction has started
+	// Partitions lists the partitions added to the transaction. While the transaction is ending, it
+	// lists only those that still lack a marker.
 	Partitions []TopicPartition
 }
 
-// Describe shows an id. The code is INVALID_REQUEST for the empty one and TRANSACTIONAL_ID_NOT_FOUND for an unknown one.
+// Describe returns the state of a transactional ID and an error code. The code is INVALID_REQUEST
+// for an empty ID and TRANSACTIONAL_ID_NOT_FOUND for an unknown ID.
 func (s *Shard) Describe(id string) (Description, int16) {
 	e := s.entries[id]
 	switch {
@@ -61,7 +65,7 @@ func (s *Shard) Describe(id string) (Description, int16) {
 		return Description{}, errcode.TransactionalIDNotFound
 	}
 	partitions := e.partitions
-	if e.ending { // one that has its marker is out
+	if e.ending { // omit the partitions that already have their marker
 		partitions = e.markers
 	}
 	return Description{

@@ -9,8 +9,11 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// AddPartitions puts partitions into a transaction, and opens it. version is the transaction version of the request: 2 where the broker adds on a producer's behalf
-// (AddPartitionsToTxn v4+). One code is for all of them.
+// AddPartitions adds partitions to a transaction, and opens the transaction if necessary. The
+// returned error code applies to all partitions.
+//
+// version is the request's transaction version. It is 2 if the broker adds the partitions on a
+// producer's behalf (AddPartitionsToTxn v4 and later).
 func (s *Shard) AddPartitions(now time.Time, id string, p Producer, partitions []TopicPartition, version int16) (int16, Effects) {
 	e, code := s.checkProducer(id, p, false)
 	if code != errcode.None {
@@ -33,8 +36,9 @@ func (s *Shard) AddPartitions(now time.Time, id string, p Producer, partitions [
 	return errcode.None, s.end()
 }
 
-// mostListed is how many partitions a text names: the client may add any number, and each as often as it likes.
-const mostListed = 50
+// maxListed limits the partitions that an event names. A request can have any number of partitions,
+// including duplicates.
+const maxListed = 50
 
 func list(ps []TopicPartition) string {
 	if len(ps) == 0 {
@@ -42,7 +46,7 @@ func list(ps []TopicPartition) string {
 	}
 	var text strings.Builder
 	for i, p := range ps {
-		if i == mostListed {
+		if i == maxListed {
 			fmt.Fprintf(&text, " and %d more", len(ps)-i)
 			break
 		}

@@ -6,10 +6,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Record is one record of __transaction_state in Kafka's own bytes; a nil Value removes the id.
+// Record is one record of __transaction_state in Kafka's format. A nil Value is a tombstone, which
+// removes the transactional ID.
 type Record struct{ Key, Value []byte }
 
-// record is the entry as Kafka writes it under transaction.version 1 and 2.
+// record encodes the entry as Kafka does under transaction.version 1 and 2.
 func (e *entry) record() Record {
 	v := kmsg.NewTxnMetadataValue()
 	v.Version = 1
@@ -38,7 +39,7 @@ func recordKey(id string) []byte {
 	return k.AppendTo(nil)
 }
 
-// decode reads a record; a nil entry is a removal.
+// decode decodes a record. It returns a nil entry for a tombstone.
 func decode(r Record) (id string, e *entry, err error) {
 	k := kmsg.NewTxnMetadataKey()
 	if err := k.ReadFrom(r.Key); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// Config is the broker's settings that the coordinator reads.
+// Config holds the broker configs that the coordinator uses.
 type Config struct {
 	MaxTimeout time.Duration // transaction.max.timeout.ms
 	Expiration time.Duration // transactional.id.expiration.ms
@@ -20,18 +20,19 @@ func DefaultConfig() Config {
 	return Config{MaxTimeout: 15 * time.Minute, Expiration: 7 * 24 * time.Hour}
 }
 
-// Markers ask the driver to end a transaction in its partitions.
+// Markers asks the driver to write a transaction's commit or abort marker to each partition.
 type Markers struct {
 	TransactionalID string
 	ProducerID      int64
 	ProducerEpoch   int16
 	Commit          bool
-	// TransactionVersion is 2 where every end raises the epoch (KIP-890).
+	// TransactionVersion is 2 if the end of the transaction bumped the epoch (KIP-890). It is 0
+	// otherwise, and in the results of [Shard.Loaded] and [Shard.Outstanding].
 	TransactionVersion int16
 	Partitions         []TopicPartition
 }
 
-// Event is a change of a transactional id, for the history.
+// Event describes a change to a transactional ID, for the cluster's history.
 type Event struct {
 	TransactionalID string
 	ProducerID      int64
@@ -48,10 +49,11 @@ type Effects struct {
 	Events  []Event
 }
 
-// Shard is one partition of __transaction_state: the transactional ids that hash to it. It is not safe for concurrent use.
+// Shard holds the transactional IDs that hash to one partition of __transaction_state. It is not
+// safe for concurrent use.
 type Shard struct {
 	cfg     Config
-	newID   func() int64 // the next free producer id
+	newID   func() int64 // allocates an unused producer ID
 	entries map[string]*entry
 	fx      Effects
 
@@ -68,7 +70,7 @@ func NewShard(cfg Config, newID func() int64) *Shard {
 // coordinator's own writes wait.
 func (s *Shard) SetReadOnly(readOnly bool) { s.readOnly = readOnly }
 
-// Replay applies one record of the log while the shard is loaded.
+// Replay applies one record of the log. Call it for each record, and then call [Shard.Loaded].
 func (s *Shard) Replay(r Record) error {
 	id, e, err := decode(r)
 	switch {
@@ -82,7 +84,8 @@ func (s *Shard) Replay(r Record) error {
 	return nil
 }
 
-// Loaded ends the loading: transactions that were ending have their markers sent again.
+// Loaded finishes loading the shard. It requests the markers again for each transaction in a
+// Prepare state.
 func (s *Shard) Loaded() Effects {
 	for _, id := range s.IDs() {
 		if e := s.entries[id]; e.state == PrepareCommit || e.state == PrepareAbort {
@@ -98,8 +101,8 @@ func (s *Shard) Has(id string) bool { return s.entries[id] != nil }
 // IDs returns the transactional IDs in ascending order.
 func (s *Shard) IDs() []string { return sorted.Keys(s.entries) }
 
-// selectEntries returns the entries that match, ordered by ID. It sorts only those, because most
-// entries are finished transactions that wait for their expiry.
+// selectEntries returns the entries that match, ordered by ID. It filters before it sorts, because
+// most entries are finished transactions that are waiting to expire.
 func (s *Shard) selectEntries(match func(*entry) bool) (selected []*entry) {
 	for _, e := range s.entries {
 		if match(e) {
@@ -116,13 +119,14 @@ func (s *Shard) end() Effects {
 	return fx
 }
 
-// write changes an entry durably; no marker is outstanding then.
+// write replaces an entry and adds its record and event to the effects. It returns the new entry,
+// which has no outstanding markers.
 func (s *Shard) write(now time.Time, next entry, cause string, args ...any) *entry {
 	next.updated = now.UnixMilli()
 	r := next.record()
 	_, applied, err := decode(r)
 	if err != nil {
-		panic(err) // our own record
+		panic(err) // the record was encoded just above
 	}
 	applied.lastEpoch = next.lastEpoch
 	s.entries[next.id] = applied
@@ -131,7 +135,7 @@ func (s *Shard) write(now time.Time, next entry, cause string, args ...any) *ent
 	return applied
 }
 
-// sendMarkers asks for the markers of an entry in a Prepare state.
+// sendMarkers requests the markers for an entry in a Prepare state.
 func (s *Shard) sendMarkers(e *entry, version int16) {
 	e.ending = true
 	e.markers = slices.Clone(e.partitions)
@@ -145,10 +149,10 @@ func (s *Shard) sendMarkers(e *entry, version int16) {
 // completes when none remains, so call it even for a transaction without partitions.
 func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartition) Effects {
 	e := s.entries[id]
-	if e == nil || !e.ending || e.givenUp {
+	if e == nil || !e.ending || e.markerRejected {
 		return s.end()
 	}
-	written = sorted.CopyFunc(written, comparePartitions) // a transaction may have very many
+	written = sorted.CopyFunc(written, comparePartitions) // for binary search in large transactions
 	e.markers = slices.DeleteFunc(e.markers, func(p TopicPartition) bool {
 		_, has := slices.BinarySearchFunc(written, p, comparePartitions)
 		return has
@@ -163,7 +167,7 @@ func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartiti
 		next.state = CompleteCommit
 	}
 	next.previous = e.producer
-	if e.next != noProducerID { // the epochs of the old id were used up
+	if e.next != noProducerID { // the old producer ID has exhausted its epochs
 		next.producer, next.next, next.epoch = e.next, noProducerID, 0
 	}
 	s.write(now, next, "all markers are written")
@@ -174,8 +178,8 @@ func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartiti
 // coordinator epoch. As in Kafka, the transaction stays in its Prepare state until another
 // coordinator resends the markers.
 func (s *Shard) MarkersRefused(id string) Effects {
-	if e := s.entries[id]; e != nil && e.ending && !e.givenUp {
-		e.givenUp = true
+	if e := s.entries[id]; e != nil && e.ending && !e.markerRejected {
+		e.markerRejected = true
 		s.fx.Events = append(s.fx.Events, Event{id, e.producer, e.epoch, e.state, "a marker was refused; the transaction stays as it is until its coordinator moves"})
 	}
 	return s.end()
@@ -184,7 +188,7 @@ func (s *Shard) MarkersRefused(id string) Effects {
 // Outstanding returns the markers that have not been written yet.
 func (s *Shard) Outstanding() []Markers {
 	var all []Markers
-	for _, e := range s.selectEntries(func(e *entry) bool { return e.ending && !e.givenUp }) {
+	for _, e := range s.selectEntries(func(e *entry) bool { return e.ending && !e.markerRejected }) {
 		all = append(all, Markers{
 			TransactionalID: e.id, ProducerID: e.producer, ProducerEpoch: e.epoch, Commit: e.state == PrepareCommit, Partitions: slices.Clone(e.markers),
 		})

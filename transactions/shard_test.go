@@ -12,15 +12,16 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// driver does what the broker does: it keeps the log and writes markers at once, unless it is told to wait.
+// driver stands in for the broker. It keeps the log, and writes markers immediately unless
+// deferMarkers is set.
 type driver struct {
-	t      *testing.T
-	s      *Shard
-	log    []Record
-	told   []Markers
-	waits  bool
-	now    time.Time
-	nextID int64
+	t            *testing.T
+	s            *Shard
+	log          []Record
+	sentMarkers  []Markers
+	deferMarkers bool
+	now          time.Time
+	nextID       int64
 }
 
 func newDriver(t *testing.T) *driver {
@@ -33,8 +34,8 @@ func (d *driver) newID() int64 { d.nextID++; return d.nextID - 1 }
 
 func (d *driver) apply(fx Effects) {
 	d.log = append(d.log, fx.Records...)
-	d.told = append(d.told, fx.Markers...)
-	if d.waits {
+	d.sentMarkers = append(d.sentMarkers, fx.Markers...)
+	if d.deferMarkers {
 		return
 	}
 	for _, m := range fx.Markers {
@@ -66,7 +67,7 @@ func (d *driver) state() State {
 	return desc.State
 }
 
-// replayed is a shard that loads the log.
+// replayed returns a new shard that has replayed the log. It does not call Loaded.
 func (d *driver) replayed() *Shard {
 	s := NewShard(DefaultConfig(), d.newID)
 	for _, r := range d.log {
@@ -80,16 +81,16 @@ var orders0 = TopicPartition{"orders", 0}
 func TestClassicCommitKeepsTheEpoch(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, code := d.init(nobody)
+	p, code := d.init(noProducer)
 	require.Zero(t, code)
 	assert.Equal(t, Producer{0, 0}, p)
 	require.Zero(t, d.add(p, 0, orders0))
 	assert.Equal(t, Ongoing, d.state())
 	next, code := d.end(p, true, 4)
 	assert.Zero(t, code)
-	assert.Equal(t, nobody, next, "before v5 the answer names no producer")
+	assert.Equal(t, noProducer, next, "before v5 the answer names no producer")
 	assert.Equal(t, CompleteCommit, d.state())
-	assert.Equal(t, []Markers{{"t", 0, 0, true, 0, []TopicPartition{orders0}}}, d.told)
+	assert.Equal(t, []Markers{{"t", 0, 0, true, 0, []TopicPartition{orders0}}}, d.sentMarkers)
 	_, code = d.end(p, true, 4)
 	assert.Zero(t, code, "a repeated commit has been done already")
 	_, code = d.end(p, false, 4)
@@ -99,12 +100,12 @@ func TestClassicCommitKeepsTheEpoch(t *testing.T) {
 func TestEndRaisesTheEpoch(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	require.Zero(t, d.add(p, 2, orders0))
 	next, code := d.end(p, true, 5)
 	require.Zero(t, code)
 	assert.Equal(t, Producer{0, 1}, next)
-	assert.EqualValues(t, 1, d.told[0].ProducerEpoch, "the markers carry the raised epoch")
+	assert.EqualValues(t, 1, d.sentMarkers[0].ProducerEpoch, "the markers carry the raised epoch")
 	again, code := d.end(p, true, 5)
 	assert.Zero(t, code)
 	assert.Equal(t, next, again, "the retry of a lost answer")
@@ -115,12 +116,12 @@ func TestEndRaisesTheEpoch(t *testing.T) {
 func TestNewIncarnationAbortsTheOpenTransaction(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	require.Zero(t, d.add(p, 0, orders0))
-	_, code := d.init(nobody)
+	_, code := d.init(noProducer)
 	assert.Equal(t, errcode.ConcurrentTransactions, code, "at least once")
 	assert.Equal(t, CompleteAbort, d.state())
-	p, code = d.init(nobody)
+	p, code = d.init(noProducer)
 	assert.Zero(t, code)
 	assert.Equal(t, Producer{0, 2}, p)
 }
@@ -128,14 +129,14 @@ func TestNewIncarnationAbortsTheOpenTransaction(t *testing.T) {
 func TestPendingMarkersAreWaitedFor(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	require.Zero(t, d.add(p, 0, orders0, TopicPartition{"orders", 1}))
-	d.waits = true
+	d.deferMarkers = true
 	_, code := d.end(p, false, 4)
 	require.Zero(t, code)
 	assert.Equal(t, PrepareAbort, d.state())
 	for what, code := range map[string]int16{
-		"InitProducerId":     second(d.init(nobody)),
+		"InitProducerId":     second(d.init(noProducer)),
 		"AddPartitionsToTxn": d.add(p, 0, orders0),
 		"EndTxn":             second(d.end(p, false, 4)),
 	} {
@@ -156,7 +157,7 @@ func TestPendingMarkersAreWaitedFor(t *testing.T) {
 func TestClassicEndOfARaisingTransactionIsRecordedAsClassic(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	require.Zero(t, d.add(p, 2, orders0))
 	assert.EqualValues(t, 2, d.s.entries["t"].clientTV)
 	require.Zero(t, second(d.end(p, true, 4)))
@@ -166,7 +167,7 @@ func TestClassicEndOfARaisingTransactionIsRecordedAsClassic(t *testing.T) {
 func TestTransactionOfVeryManyPartitions(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	many := make([]TopicPartition, 200_000)
 	for i := range many {
 		many[i] = TopicPartition{"orders", int32(i)}
@@ -179,7 +180,7 @@ func TestTransactionOfVeryManyPartitions(t *testing.T) {
 func TestPartitionsAddedVeryOften(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	code, fx := d.s.AddPartitions(d.now, "t", p, slices.Repeat([]TopicPartition{orders0}, 1<<20), 0)
 	require.Zero(t, code)
 	require.Len(t, fx.Events, 1)
@@ -191,10 +192,10 @@ func TestPartitionsAddedVeryOften(t *testing.T) {
 func TestRefusedMarkerIsNotSentAgainBeforeTheCoordinatorMoves(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	orders1 := TopicPartition{"orders", 1}
 	require.Zero(t, d.add(p, 0, orders0, orders1))
-	d.waits = true
+	d.deferMarkers = true
 	require.Zero(t, second(d.end(p, true, 4)))
 	d.apply(d.s.MarkersWritten(d.now, "t", orders1))
 	d.apply(d.s.MarkersRefused("t"))
@@ -203,7 +204,7 @@ func TestRefusedMarkerIsNotSentAgainBeforeTheCoordinatorMoves(t *testing.T) {
 	assert.Empty(t, d.s.Outstanding())
 	d.apply(d.s.MarkersWritten(d.now, "t", orders0))
 	assert.Equal(t, PrepareCommit, d.state())
-	assert.Equal(t, errcode.ConcurrentTransactions, second(d.init(nobody)))
+	assert.Equal(t, errcode.ConcurrentTransactions, second(d.init(noProducer)))
 	assert.Len(t, d.replayed().Loaded().Markers, 1)
 }
 
@@ -212,7 +213,7 @@ func second(_ Producer, code int16) int16 { return code }
 func TestTimeoutFencesAndRecovers(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	require.Zero(t, d.add(p, 2, orders0))
 	d.now = d.now.Add(time.Minute)
 	d.apply(d.s.AbortTimedOut(d.now))
@@ -229,26 +230,26 @@ func TestTimeoutFencesAndRecovers(t *testing.T) {
 func TestExhaustedEpochsGetANewProducerID(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	d.s.entries["t"].epoch = maxEpoch - 1
 	p.Epoch = maxEpoch - 1
 	require.Zero(t, d.add(p, 2, orders0))
 	next, code := d.end(p, true, 5)
 	require.Zero(t, code)
 	assert.Equal(t, Producer{1, 0}, next)
-	assert.Equal(t, maxEpoch, d.told[0].ProducerEpoch)
-	assert.EqualValues(t, 0, d.told[0].ProducerID)
+	assert.Equal(t, maxEpoch, d.sentMarkers[0].ProducerEpoch)
+	assert.EqualValues(t, 0, d.sentMarkers[0].ProducerID)
 	again, code := d.end(p, true, 5)
 	assert.Zero(t, code)
 	assert.Equal(t, next, again)
 }
 
-// The id that a producer had before its epochs ran out is recognized, but only with the epochs at which they do.
+// After a producer has moved to a new ID, its previous ID is accepted only with an exhausted epoch.
 func TestPreviousProducerIDIsKnownAtItsLastEpochs(t *testing.T) {
 	t.Parallel()
 	for given, want := range map[int16]int16{maxEpoch - 1: errcode.None, maxEpoch - 2: errcode.ProducerFenced, 0: errcode.ProducerFenced} {
 		d := newDriver(t)
-		old, _ := d.init(nobody)
+		old, _ := d.init(noProducer)
 		d.s.entries["t"].epoch = maxEpoch - 1
 		old.Epoch = maxEpoch - 1
 		require.Zero(t, d.add(old, 2, orders0))
@@ -263,7 +264,7 @@ func TestPreviousProducerIDIsKnownAtItsLastEpochs(t *testing.T) {
 func TestExpiryForgetsUnusedIDs(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	_, _ = d.init(nobody)
+	_, _ = d.init(noProducer)
 	d.apply(d.s.RemoveExpired(d.now.Add(6 * 24 * time.Hour)))
 	assert.Equal(t, []string{"t"}, d.s.IDs())
 	d.apply(d.s.RemoveExpired(d.now.Add(7 * 24 * time.Hour)))
@@ -271,7 +272,7 @@ func TestExpiryForgetsUnusedIDs(t *testing.T) {
 	assert.Empty(t, d.replayed().IDs())
 }
 
-// A random walk: after each step a replay of the log stands where the live shard stands.
+// After each step of a random walk, replaying the log must restore the state of the live shard.
 func TestReplayEqualsLive(t *testing.T) {
 	t.Parallel()
 	for seed := range 300 {
@@ -283,12 +284,12 @@ func TestReplayEqualsLive(t *testing.T) {
 			x ^= x << 17
 			return x % n
 		}
-		p := nobody
+		p := noProducer
 		for range 40 {
 			d.now = d.now.Add(time.Duration(draw(30)) * time.Second)
 			switch draw(7) {
 			case 0:
-				given := nobody
+				given := noProducer
 				if draw(2) == 0 {
 					given = p
 				}
@@ -298,7 +299,7 @@ func TestReplayEqualsLive(t *testing.T) {
 			case 1, 2:
 				d.add(p, int16(draw(2))*2, TopicPartition{"orders", int32(draw(3))})
 			case 3, 4:
-				if next, code := d.end(p, draw(2) == 0, []int16{4, 5}[draw(2)]); code == 0 && next != nobody {
+				if next, code := d.end(p, draw(2) == 0, []int16{4, 5}[draw(2)]); code == 0 && next != noProducer {
 					p = next
 				}
 			case 5:
@@ -316,7 +317,7 @@ func TestReplayEqualsLive(t *testing.T) {
 func FuzzReplay(f *testing.F) {
 	d := &driver{t: nil, now: time.Unix(1000, 0)}
 	d.s = NewShard(DefaultConfig(), d.newID)
-	p, _, fx := d.s.InitProducerID(d.now, "t", 60000, nobody)
+	p, _, fx := d.s.InitProducerID(d.now, "t", 60000, noProducer)
 	d.log = append(d.log, fx.Records...)
 	_, fx = d.s.AddPartitions(d.now, "t", p, []TopicPartition{orders0}, 2)
 	d.log = append(d.log, fx.Records...)
@@ -335,7 +336,7 @@ func TestReadOnly(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
 	d.s.SetReadOnly(true)
-	_, code := d.init(nobody)
+	_, code := d.init(noProducer)
 	require.Equal(t, errcode.CoordinatorNotAvailable, code)
 	require.Empty(t, d.log)
 	known, code := d.s.Describe("t")
@@ -343,13 +344,13 @@ func TestReadOnly(t *testing.T) {
 	require.Equal(t, Description{TransactionalID: "t", Producer: Producer{known.Producer.ID, noProducerEpoch}, TimeoutMs: 60000, StartTimestamp: -1}, known)
 
 	d.s.SetReadOnly(false)
-	p, code := d.init(nobody)
+	p, code := d.init(noProducer)
 	require.Equal(t, errcode.None, code)
 	require.Equal(t, Producer{known.Producer.ID, 0}, p)
 	part := TopicPartition{"orders", 0}
 	require.Equal(t, errcode.None, d.add(p, 0, part))
 
-	// What writes nothing is answered as ever; the rest changes nothing.
+	// A request that needs no write gets its usual response. All others have no effect.
 	written := len(d.log)
 	d.s.SetReadOnly(true)
 	require.Equal(t, errcode.None, d.add(p, 0, part), "it is in already")
@@ -359,7 +360,7 @@ func TestReadOnly(t *testing.T) {
 		_, code = d.end(p, true, version)
 		require.Equal(t, errcode.CoordinatorNotAvailable, code)
 	}
-	_, code = d.init(nobody)
+	_, code = d.init(noProducer)
 	require.Equal(t, errcode.CoordinatorNotAvailable, code, "it would abort")
 	d.now = d.now.Add(time.Hour)
 	d.apply(d.s.AbortTimedOut(d.now))
@@ -370,9 +371,9 @@ func TestReadOnly(t *testing.T) {
 	require.Equal(t, Ongoing, state.State)
 	require.Equal(t, []TopicPartition{part}, state.Partitions)
 
-	// The last markers were written when nothing could be any more: the transaction is complete later.
+	// If the log is read-only when the last marker is written, the transaction completes later.
 	d.s.SetReadOnly(false)
-	d.waits = true
+	d.deferMarkers = true
 	_, code = d.end(p, true, 4)
 	require.Equal(t, errcode.None, code)
 	d.s.SetReadOnly(true)

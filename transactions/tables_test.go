@@ -13,12 +13,16 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// at is a driver whose id "t" stands in a state, and its producer. Prepare states are those of a log that was replayed and not loaded yet: no marker is
-// outstanding. Where raising is set they, and the Complete states, were reached by an end that raised the epoch, and the producer is the one before.
-func at(t *testing.T, state State, raising bool) (*driver, Producer) {
+// driverInState returns a driver whose transactional ID "t" is in the given state, and the ID's
+// producer. In a Prepare state, the shard has replayed its log but Loaded has not been called, so
+// no marker is outstanding.
+//
+// If bumpEpoch is set, EndTxn v5 leads to the Prepare and Complete states. The returned producer
+// then has the epoch from before the bump.
+func driverInState(t *testing.T, state State, bumpEpoch bool) (*driver, Producer) {
 	d := newDriver(t)
-	d.nextID = 7 // so that no id is like an epoch
-	p, code := d.init(nobody)
+	d.nextID = 7 // keeps producer IDs distinct from epochs
+	p, code := d.init(noProducer)
 	require.Zero(t, code)
 	p, code = d.init(p)
 	require.Zero(t, code)
@@ -31,13 +35,13 @@ func at(t *testing.T, state State, raising bool) (*driver, Producer) {
 		return d, p
 	}
 	version := int16(4)
-	if raising {
+	if bumpEpoch {
 		version = 5
 	}
-	d.waits = state == PrepareCommit || state == PrepareAbort
+	d.deferMarkers = state == PrepareCommit || state == PrepareAbort
 	_, code = d.end(p, state == PrepareCommit || state == CompleteCommit, version)
 	require.Zero(t, code)
-	if d.waits {
+	if d.deferMarkers {
 		d.s = d.replayed()
 	}
 	require.Equal(t, state, d.state())
@@ -46,8 +50,8 @@ func at(t *testing.T, state State, raising bool) (*driver, Producer) {
 
 var allStates = []State{Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort}
 
-// EndTxn v0 to v4: who asks, then what state the transaction is in.
-func TestClassicEndsByState(t *testing.T) {
+// EndTxn v0 to v4 checks the producer first, and then the transaction's state.
+func TestEndTxnBeforeV5ByState(t *testing.T) {
 	t.Parallel()
 	for state, want := range map[State]struct{ commit, abort int16 }{
 		Empty:          {errcode.InvalidTxnState, errcode.InvalidTxnState},
@@ -62,21 +66,21 @@ func TestClassicEndsByState(t *testing.T) {
 			for given, want := range map[Producer]int16{
 				{7, 1}: want,
 				{8, 1}: errcode.InvalidProducerIDMapping,
-				{8, 9}: errcode.InvalidProducerIDMapping, // the id is looked at first
+				{8, 9}: errcode.InvalidProducerIDMapping, // the ID is checked before the epoch
 				{7, 0}: errcode.ProducerFenced,
 				{7, 2}: errcode.ProducerFenced,
 			} {
 				for _, version := range []int16{0, 4} {
-					d, _ := at(t, state, false)
+					d, _ := driverInState(t, state, false)
 					written := len(d.log)
-					d.waits = true
-					answer, code := d.end(given, commit, version)
+					d.deferMarkers = true
+					result, code := d.end(given, commit, version)
 					assert.Equal(t, want, code, "%s by %v", what, given)
-					assert.Equal(t, nobody, answer, "%s by %v", what, given)
+					assert.Equal(t, noProducer, result, "%s by %v", what, given)
 					if code == errcode.None && state == Ongoing {
 						assert.Len(t, d.log, written+1, what)
 						assert.Equal(t, map[bool]State{true: PrepareCommit, false: PrepareAbort}[commit], d.state(), what)
-						assert.Equal(t, []Markers{{"t", 7, 1, commit, 0, []TopicPartition{orders0}}}, d.told, what)
+						assert.Equal(t, []Markers{{"t", 7, 1, commit, 0, []TopicPartition{orders0}}}, d.sentMarkers, what)
 						assert.Equal(t, errcode.ConcurrentTransactions, second(d.end(given, commit, version)), "its markers are outstanding")
 						assert.Equal(t, errcode.ConcurrentTransactions, second(d.end(given, !commit, version)), "before it is looked at what was decided")
 						continue
@@ -87,21 +91,22 @@ func TestClassicEndsByState(t *testing.T) {
 			}
 		}
 	}
-	d, p := at(t, Ongoing, false)
+	d, p := driverInState(t, Ongoing, false)
 	for id, want := range map[string]int16{"": errcode.InvalidRequest, "unknown": errcode.InvalidProducerIDMapping} {
 		for _, version := range []int16{4, 5} {
-			answer, code, fx := d.s.EndTxn(d.now, id, p, true, version)
+			result, code, fx := d.s.EndTxn(d.now, id, p, true, version)
 			assert.Equal(t, want, code, "%q", id)
-			assert.Equal(t, nobody, answer)
+			assert.Equal(t, noProducer, result)
 			assert.Empty(t, fx)
 		}
 	}
 }
 
-// EndTxn v5: the same, with epochs that the end raises. A retry is a request with the epoch before.
-func TestRaisingEndsByState(t *testing.T) {
+// EndTxn v5 also checks the producer and the state, and it bumps the epoch. A request with the
+// previous epoch is a retry.
+func TestEndTxnV5ByState(t *testing.T) {
 	t.Parallel()
-	const ends = int16(-100) // the transaction ends now
+	const ends = int16(-100) // the request ends the transaction
 	type cells struct{ abort, abortRetry, commit, commitRetry int16 }
 	for state, row := range map[State]cells{
 		Ongoing:        {ends, errcode.ProducerFenced, ends, errcode.ProducerFenced},
@@ -116,32 +121,32 @@ func TestRaisingEndsByState(t *testing.T) {
 			want          int16
 		}{{false, false, row.abort}, {false, true, row.abortRetry}, {true, false, row.commit}, {true, true, row.commitRetry}} {
 			what := fmt.Sprintf("%s, commit %t, retry %t", state, tc.commit, tc.retry)
-			d, _ := at(t, state, true)
+			d, _ := driverInState(t, state, true)
 			now, _ := d.s.Describe("t")
 			given := now.Producer
 			if tc.retry {
 				given.Epoch--
 			}
-			written, told := len(d.log), len(d.told)
-			d.waits = true
+			written, sentMarkers := len(d.log), len(d.sentMarkers)
+			d.deferMarkers = true
 			d.now = d.now.Add(time.Second)
-			answer, code := d.end(given, tc.commit, 5)
+			result, code := d.end(given, tc.commit, 5)
 			if tc.want != ends {
 				assert.Equal(t, tc.want, code, what)
 				assert.Len(t, d.log, written, what)
 				if code == errcode.None {
-					assert.Equal(t, now.Producer, answer, what)
+					assert.Equal(t, now.Producer, result, what)
 				} else {
-					assert.Equal(t, nobody, answer, what)
+					assert.Equal(t, noProducer, result, what)
 				}
 				continue
 			}
 			require.Zero(t, code, what)
-			raised := Producer{now.Producer.ID, now.Producer.Epoch + 1}
-			assert.Equal(t, raised, answer, what)
+			bumped := Producer{now.Producer.ID, now.Producer.Epoch + 1}
+			assert.Equal(t, bumped, result, what)
 			require.Len(t, d.log, written+1, what)
-			require.Len(t, d.told, told+1, what)
-			assert.Equal(t, Markers{"t", raised.ID, raised.Epoch, tc.commit, 2, now.Partitions}, d.told[told], what)
+			require.Len(t, d.sentMarkers, sentMarkers+1, what)
+			assert.Equal(t, Markers{"t", bumped.ID, bumped.Epoch, tc.commit, 2, now.Partitions}, d.sentMarkers[sentMarkers], what)
 			after, _ := d.s.Describe("t")
 			assert.Equal(t, map[bool]State{true: PrepareCommit, false: PrepareAbort}[tc.commit], after.State, what)
 			if state == Ongoing {
@@ -149,34 +154,35 @@ func TestRaisingEndsByState(t *testing.T) {
 			} else {
 				assert.Equal(t, d.now.UnixMilli(), after.StartTimestamp, what)
 			}
-			assert.Equal(t, errcode.ConcurrentTransactions, second(d.end(answer, tc.commit, 5)), "its markers are outstanding")
+			assert.Equal(t, errcode.ConcurrentTransactions, second(d.end(result, tc.commit, 5)), "its markers are outstanding")
 		}
 		for _, given := range []Producer{{8, 1}, {8, 2}, {8, maxEpoch - 1}} {
-			d, _ := at(t, state, true)
+			d, _ := driverInState(t, state, true)
 			assert.Equal(t, errcode.InvalidProducerIDMapping, second(d.end(given, true, 5)), "%s by %v", state, given)
 		}
 		for _, epoch := range []int16{-1, 3, 4, maxEpoch - 1} {
-			d, _ := at(t, state, true)
+			d, _ := driverInState(t, state, true)
 			assert.Equal(t, errcode.ProducerFenced, second(d.end(Producer{7, epoch}, true, 5)), "%s at epoch %d", state, epoch)
 		}
 	}
 }
 
-// The last epoch of a producer id is for the markers alone: the producer goes on with another id, and what it sends again with the old one is known by that.
-func TestRaisingEndsAtTheLastEpoch(t *testing.T) {
+// The last epoch of a producer ID is reserved for markers, so the producer continues with a new ID.
+// The coordinator still recognizes a retry that has the old ID.
+func TestEndTxnV5AtLastEpoch(t *testing.T) {
 	t.Parallel()
 	for _, commit := range []bool{true, false} {
-		d, old := at(t, Ongoing, false)
+		d, old := driverInState(t, Ongoing, false)
 		d.s.entries["t"].epoch, old.Epoch = maxEpoch-1, maxEpoch-1
-		d.waits = true
+		d.deferMarkers = true
 		next, code := d.end(old, commit, 5)
 		require.Zero(t, code)
 		require.Equal(t, Producer{8, 0}, next)
-		require.Equal(t, []Markers{{"t", 7, maxEpoch, commit, 2, []TopicPartition{orders0}}}, d.told)
+		require.Equal(t, []Markers{{"t", 7, maxEpoch, commit, 2, []TopicPartition{orders0}}}, d.sentMarkers)
 		pending, _ := d.s.Describe("t")
 		require.Equal(t, Producer{7, maxEpoch}, pending.Producer)
 
-		// Who takes over knows of the id that was put aside.
+		// The next coordinator restores the reserved producer ID from the log.
 		d.s = d.replayed()
 		d.apply(d.s.Loaded())
 		d.apply(d.s.MarkersWritten(d.now, "t", orders0))
@@ -194,36 +200,37 @@ func TestRaisingEndsAtTheLastEpoch(t *testing.T) {
 		require.Equal(t, errcode.InvalidProducerIDMapping, second(d.end(old, commit, 5)), "the new id's transaction is not the old one's")
 	}
 
-	// The same of an abort that the coordinator makes, and of the classic end, which raises nothing.
-	d, old := at(t, Ongoing, false)
+	// An abort by the coordinator also moves the producer to a new ID. EndTxn v4 does not, because
+	// it keeps the epoch.
+	d, old := driverInState(t, Ongoing, false)
 	d.s.entries["t"].epoch, old.Epoch = maxEpoch-1, maxEpoch-1
-	require.Equal(t, errcode.ConcurrentTransactions, second(d.init(nobody)))
-	next, code := d.init(nobody)
+	require.Equal(t, errcode.ConcurrentTransactions, second(d.init(noProducer)))
+	next, code := d.init(noProducer)
 	require.Zero(t, code)
 	require.Equal(t, Producer{8, 1}, next)
 
-	d, old = at(t, Ongoing, false)
+	d, old = driverInState(t, Ongoing, false)
 	d.s.entries["t"].epoch, old.Epoch = maxEpoch-1, maxEpoch-1
 	require.Zero(t, second(d.end(old, true, 4)))
 	done, _ := d.s.Describe("t")
 	require.Equal(t, old, done.Producer)
 }
 
-// InitProducerId: the epoch that a producer is given, by what it says of itself.
-func TestEpochsThatProducersAreGiven(t *testing.T) {
+// The epoch that InitProducerId returns depends on the producer ID and epoch in the request.
+func TestInitProducerIDEpochs(t *testing.T) {
 	t.Parallel()
 	for _, state := range []State{Empty, CompleteCommit, CompleteAbort} {
 		for given, want := range map[Producer]struct {
 			p    Producer
 			code int16
 		}{
-			nobody: {Producer{7, 2}, errcode.None},
-			{7, 1}: {Producer{7, 2}, errcode.None},
-			{7, 0}: {Producer{7, 1}, errcode.None}, // at() asked with it: the answer may have been lost
-			{7, 2}: {nobody, errcode.ProducerFenced},
-			{8, 1}: {nobody, errcode.ProducerFenced},
+			noProducer: {Producer{7, 2}, errcode.None},
+			{7, 1}:     {Producer{7, 2}, errcode.None},
+			{7, 0}:     {Producer{7, 1}, errcode.None}, // a retry of the request in driverInState
+			{7, 2}:     {noProducer, errcode.ProducerFenced},
+			{8, 1}:     {noProducer, errcode.ProducerFenced},
 		} {
-			d, _ := at(t, state, false)
+			d, _ := driverInState(t, state, false)
 			written := len(d.log)
 			p, code := d.init(given)
 			assert.Equal(t, want.code, code, "%s, %v", state, given)
@@ -235,9 +242,10 @@ func TestEpochsThatProducersAreGiven(t *testing.T) {
 			}
 			assert.Len(t, d.log, written+1)
 			assert.Equal(t, Description{TransactionalID: "t", State: Empty, Producer: want.p, TimeoutMs: 60000, StartTimestamp: -1}, desc)
-			// It was given an epoch on its word: a lost answer is given again. Without a word nothing is known.
+			// A retry after a lost response gets the same epoch. If the first request named no
+			// producer, the coordinator cannot recognize a retry.
 			lost, code := d.init(Producer{7, p.Epoch - 1})
-			if given == nobody {
+			if given == noProducer {
 				assert.Equal(t, errcode.ProducerFenced, code, "%s, %v", state, given)
 				assert.Equal(t, errcode.ProducerFenced, second(d.init(Producer{7, 0})), "%s, %v", state, given)
 			} else {
@@ -246,37 +254,37 @@ func TestEpochsThatProducersAreGiven(t *testing.T) {
 		}
 	}
 	for _, state := range []State{PrepareCommit, PrepareAbort} {
-		for given, want := range map[Producer]int16{nobody: errcode.ConcurrentTransactions, {7, 1}: errcode.ConcurrentTransactions, {8, 1}: errcode.ProducerFenced} {
-			d, _ := at(t, state, false)
+		for given, want := range map[Producer]int16{noProducer: errcode.ConcurrentTransactions, {7, 1}: errcode.ConcurrentTransactions, {8, 1}: errcode.ProducerFenced} {
+			d, _ := driverInState(t, state, false)
 			assert.Equal(t, want, second(d.init(given)), "%s, %v", state, given)
 		}
 	}
-	for given, want := range map[Producer]int16{nobody: errcode.ConcurrentTransactions, {7, 1}: errcode.ConcurrentTransactions, {7, 0}: errcode.ConcurrentTransactions, {8, 1}: errcode.ProducerFenced} {
-		d, _ := at(t, Ongoing, false)
+	for given, want := range map[Producer]int16{noProducer: errcode.ConcurrentTransactions, {7, 1}: errcode.ConcurrentTransactions, {7, 0}: errcode.ConcurrentTransactions, {8, 1}: errcode.ProducerFenced} {
+		d, _ := driverInState(t, Ongoing, false)
 		assert.Equal(t, want, second(d.init(given)), "%v", given)
 		assert.Equal(t, map[bool]State{true: CompleteAbort, false: Ongoing}[want == errcode.ConcurrentTransactions], d.state(), "%v", given)
 	}
 
-	// A producer that is given for an id that nobody knows is nobody's.
+	// For an unknown transactional ID, the request's producer is ignored.
 	d := newDriver(t)
 	p, code := d.init(Producer{5, 3})
 	require.Zero(t, code)
 	require.Equal(t, Producer{0, 0}, p)
 }
 
-// The epochs of a producer id end at 32766.
+// The highest epoch that a producer can get is 32766.
 func TestEpochsRunOut(t *testing.T) {
 	t.Parallel()
 	for given, want := range map[Producer]struct {
 		p    Producer
 		code int16
 	}{
-		nobody:            {Producer{8, 0}, errcode.None},
+		noProducer:        {Producer{8, 0}, errcode.None},
 		{7, maxEpoch - 1}: {Producer{8, 0}, errcode.None},
-		{7, maxEpoch - 2}: {nobody, errcode.UnknownServerError},
-		{9, maxEpoch - 1}: {nobody, errcode.ProducerFenced},
+		{7, maxEpoch - 2}: {noProducer, errcode.UnknownServerError},
+		{9, maxEpoch - 1}: {noProducer, errcode.ProducerFenced},
 	} {
-		d, _ := at(t, Empty, false)
+		d, _ := driverInState(t, Empty, false)
 		d.s.entries["t"].epoch = maxEpoch - 1
 		p, code := d.init(given)
 		assert.Equal(t, want.code, code, "%v", given)
@@ -285,43 +293,45 @@ func TestEpochsRunOut(t *testing.T) {
 			continue
 		}
 		again, code := d.init(Producer{7, maxEpoch - 1})
-		if given == nobody {
+		if given == noProducer {
 			assert.Equal(t, errcode.ProducerFenced, code, "who said nothing is not known by its last epoch")
 		} else {
 			assert.Zero(t, code)
 			assert.Equal(t, p, again, "the answer may have been lost")
 		}
 	}
-	d, _ := at(t, Empty, false)
+	d, _ := driverInState(t, Empty, false)
 	d.s.entries["t"].epoch = maxEpoch - 2
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	assert.Equal(t, Producer{7, maxEpoch - 1}, p, "the last one that is given")
 }
 
-// Timeouts are more than nothing and no more than the broker's limit, which comes before all else. Each call sets it anew.
-func TestTimeoutsThatProducersMayHave(t *testing.T) {
+// A timeout must be positive and at most the broker's limit. This is checked before anything else.
+// Each successful call replaces the timeout.
+func TestTransactionTimeoutLimits(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
 	for ms, want := range map[int32]int16{
 		-1: errcode.InvalidTransactionTimeout, 0: errcode.InvalidTransactionTimeout, 900_001: errcode.InvalidTransactionTimeout, 1: errcode.None, 900_000: errcode.None,
 	} {
-		p, code, _ := d.s.InitProducerID(d.now, "t", ms, nobody)
+		p, code, _ := d.s.InitProducerID(d.now, "t", ms, noProducer)
 		assert.Equal(t, want, code, "%d ms", ms)
 		if code != errcode.None {
-			assert.Equal(t, nobody, p)
+			assert.Equal(t, noProducer, p)
 			continue
 		}
 		desc, _ := d.s.Describe("t")
 		assert.Equal(t, ms, desc.TimeoutMs)
 	}
 	d = newDriver(t)
-	_, code, _ := d.s.InitProducerID(d.now, "t", 0, nobody)
+	_, code, _ := d.s.InitProducerID(d.now, "t", 0, noProducer)
 	require.Equal(t, errcode.InvalidTransactionTimeout, code)
 	require.Empty(t, d.s.IDs(), "the id was not looked at")
 }
 
-// AddPartitionsToTxn: who asks, then the state. VerifyOnly asks in any state but those that end, and changes nothing.
-func TestWhoMayAddPartitions(t *testing.T) {
+// AddPartitionsToTxn checks the producer first, and then the state. VerifyOnly looks up the
+// partition in any state except the Prepare states, and changes nothing.
+func TestAddPartitionsByProducerAndState(t *testing.T) {
 	t.Parallel()
 	orders1 := TopicPartition{"orders", 1}
 	for _, state := range allStates {
@@ -333,7 +343,7 @@ func TestWhoMayAddPartitions(t *testing.T) {
 			{7, 1}: right, {8, 1}: errcode.InvalidProducerIDMapping, {8, 0}: errcode.InvalidProducerIDMapping, {7, 0}: errcode.ProducerFenced, {7, 2}: errcode.ProducerFenced,
 		} {
 			for _, version := range []int16{0, 2} {
-				d, _ := at(t, state, false)
+				d, _ := driverInState(t, state, false)
 				written := len(d.log)
 				before, _ := d.s.Describe("t")
 				d.now = d.now.Add(time.Second)
@@ -354,7 +364,7 @@ func TestWhoMayAddPartitions(t *testing.T) {
 				assert.Zero(t, d.add(given, version, orders1), "it is in already")
 				assert.Len(t, d.log, written+1)
 			}
-			d, _ := at(t, state, false)
+			d, _ := driverInState(t, state, false)
 			verified := want
 			if want == errcode.None {
 				verified = errcode.TransactionAbortable
@@ -367,7 +377,7 @@ func TestWhoMayAddPartitions(t *testing.T) {
 			assert.Len(t, d.log, written)
 		}
 	}
-	d, p := at(t, Ongoing, false)
+	d, p := driverInState(t, Ongoing, false)
 	for id, want := range map[string]int16{"": errcode.InvalidRequest, "unknown": errcode.InvalidProducerIDMapping} {
 		code, fx := d.s.AddPartitions(d.now, id, p, []TopicPartition{orders0}, 0)
 		assert.Equal(t, want, code, "%q", id)
@@ -375,26 +385,28 @@ func TestWhoMayAddPartitions(t *testing.T) {
 		assert.Equal(t, want, d.s.VerifyPartition(id, p, orders0), "%q", id)
 	}
 
-	// None opens the transaction too.
-	d, p = at(t, Empty, false)
+	// An empty list of partitions also opens the transaction.
+	d, p = driverInState(t, Empty, false)
 	require.Zero(t, d.add(p, 0))
 	require.Equal(t, Ongoing, d.state())
 
-	// While markers are outstanding the question is still answered, by what the transaction was.
-	d, p = at(t, Ongoing, false)
-	d.waits = true
+	// While markers are outstanding, AddPartitions fails before it checks the producer.
+	// VerifyPartition still checks the producer first.
+	d, p = driverInState(t, Ongoing, false)
+	d.deferMarkers = true
 	require.Zero(t, second(d.end(p, true, 4)))
 	require.Equal(t, errcode.ConcurrentTransactions, d.add(Producer{8, 1}, 0, orders1), "before it is looked at who asks")
 	require.Equal(t, errcode.InvalidProducerIDMapping, d.s.VerifyPartition("t", Producer{8, 1}, orders0))
 	require.Equal(t, errcode.ConcurrentTransactions, d.s.VerifyPartition("t", p, orders0))
 }
 
-// What stands in the log, in Kafka's fields, of a transaction that begins with a raising request and ends with a raising one.
-func TestWhatIsWritten(t *testing.T) {
+// The log has Kafka's field values for a transaction that begins and ends under transaction version
+// 2.
+func TestRecordFields(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
 	d.nextID = 7
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	begun := d.now.UnixMilli()
 	require.Zero(t, d.add(p, 2, TopicPartition{"b", 1}, TopicPartition{"a", 2}, TopicPartition{"b", 0}))
 	d.now = d.now.Add(time.Second)
@@ -431,25 +443,26 @@ func TestWhatIsWritten(t *testing.T) {
 	require.Len(t, d.log, 4)
 }
 
-// Who is in no transaction is forgotten when nobody has used it for long, a transaction that is open is ended when its time is over; to the millisecond.
+// An ID without an unfinished transaction is removed after the expiration time. An open transaction
+// is aborted after its timeout. Both limits are exact to the millisecond.
 func TestHousekeepingByState(t *testing.T) {
 	t.Parallel()
 	for _, state := range allStates {
-		d, _ := at(t, state, false)
+		d, _ := driverInState(t, state, false)
 		d.apply(d.s.AbortTimedOut(d.now.Add(time.Minute)))
 		assert.Equal(t, state, d.state())
-		d.waits = true
+		d.deferMarkers = true
 		d.apply(d.s.AbortTimedOut(d.now.Add(time.Minute + time.Millisecond)))
 		if state == Ongoing {
 			assert.Equal(t, PrepareAbort, d.state())
-			assert.Equal(t, []Markers{{"t", 7, 2, false, 2, []TopicPartition{orders0}}}, d.told)
+			assert.Equal(t, []Markers{{"t", 7, 2, false, 2, []TopicPartition{orders0}}}, d.sentMarkers)
 			d.apply(d.s.AbortTimedOut(d.now.Add(time.Hour)))
-			assert.Len(t, d.told, 1, "once is enough")
+			assert.Len(t, d.sentMarkers, 1, "once is enough")
 		} else {
 			assert.Equal(t, state, d.state())
 		}
 
-		d, _ = at(t, state, false)
+		d, _ = driverInState(t, state, false)
 		d.apply(d.s.RemoveExpired(d.now.Add(7*24*time.Hour - time.Millisecond)))
 		assert.Equal(t, []string{"t"}, d.s.IDs())
 		written := len(d.log)
@@ -466,9 +479,9 @@ func TestHousekeepingByState(t *testing.T) {
 		assert.Equal(t, []Event{{"t", 7, 1, state, "expired and removed"}}, fx.Events)
 	}
 
-	// While markers are outstanding it is in use.
-	d, p := at(t, Ongoing, false)
-	d.waits = true
+	// An ID does not expire while its markers are outstanding.
+	d, p := driverInState(t, Ongoing, false)
+	d.deferMarkers = true
 	require.Zero(t, second(d.end(p, true, 4)))
 	assert.Empty(t, d.s.RemoveExpired(d.now.Add(30*24*time.Hour)))
 	assert.Equal(t, []Markers{{"t", 7, 1, true, 0, []TopicPartition{orders0}}}, d.s.Outstanding())
@@ -485,7 +498,7 @@ func TestHousekeepingByState(t *testing.T) {
 
 func TestDescriptions(t *testing.T) {
 	t.Parallel()
-	d, p := at(t, Ongoing, false)
+	d, p := driverInState(t, Ongoing, false)
 	for id, want := range map[string]int16{"": errcode.InvalidRequest, "unknown": errcode.TransactionalIDNotFound} {
 		desc, code := d.s.Describe(id)
 		assert.Equal(t, want, code, "%q", id)
@@ -508,11 +521,11 @@ func TestDescriptions(t *testing.T) {
 	assert.False(t, KnownState(""))
 }
 
-// The history says what happened, of how many partitions it be.
+// Each event names its cause, and lists a limited number of partitions.
 func TestCauses(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _, fx := d.s.InitProducerID(d.now, "t", 60000, nobody)
+	p, _, fx := d.s.InitProducerID(d.now, "t", 60000, noProducer)
 	assert.Equal(t, []Event{{"t", 0, 0, Empty, "InitProducerId"}}, fx.Events)
 	_, fx = d.s.AddPartitions(d.now, "t", p, nil, 0)
 	assert.Equal(t, []Event{{"t", 0, 0, Ongoing, "added nothing"}}, fx.Events)
@@ -530,23 +543,23 @@ func TestCauses(t *testing.T) {
 	assert.Contains(t, fx.Events[0].Cause, "refused")
 	assert.Empty(t, d.s.MarkersRefused("t"), "it is said once")
 
-	d, p = at(t, Ongoing, false)
+	d, p = driverInState(t, Ongoing, false)
 	_, _, fx = d.s.EndTxn(d.now, "t", p, false, 4)
 	assert.Equal(t, []Event{{"t", 7, 1, PrepareAbort, "EndTxn: abort"}}, fx.Events)
 	fx = d.s.MarkersWritten(d.now, "t", orders0)
 	assert.Equal(t, []Event{{"t", 7, 1, CompleteAbort, "all markers are written"}}, fx.Events)
-	d, _ = at(t, Ongoing, false)
+	d, _ = driverInState(t, Ongoing, false)
 	fx = d.s.AbortTimedOut(d.now.Add(time.Hour))
 	assert.Equal(t, []Event{{"t", 7, 2, PrepareAbort, "its timeout of 1m0s has passed"}}, fx.Events)
-	d, _ = at(t, Ongoing, false)
-	_, _, fx = d.s.InitProducerID(d.now, "t", 60000, nobody)
+	d, _ = driverInState(t, Ongoing, false)
+	_, _, fx = d.s.InitProducerID(d.now, "t", 60000, noProducer)
 	assert.Equal(t, []Event{{"t", 7, 2, PrepareAbort, "a new incarnation of the producer"}}, fx.Events)
 }
 
-// Records that are none are told from those that are.
+// Replay rejects malformed records and accepts valid ones.
 func TestRecordsThatCannotBeRead(t *testing.T) {
 	t.Parallel()
-	d, _ := at(t, Ongoing, false)
+	d, _ := driverInState(t, Ongoing, false)
 	good := d.log[len(d.log)-1]
 	s := NewShard(DefaultConfig(), d.newID)
 	for what, r := range map[string]Record{
@@ -567,9 +580,9 @@ func TestRecordsThatCannotBeRead(t *testing.T) {
 	require.Empty(t, s.IDs())
 	require.Empty(t, s.Loaded())
 
-	// Who takes over sends the markers of those that were ending, and of no other.
+	// The next coordinator resends markers only for transactions in a Prepare state.
 	for _, state := range allStates {
-		d, _ := at(t, state, false)
+		d, _ := driverInState(t, state, false)
 		markers := d.replayed().Loaded().Markers
 		if state == PrepareCommit || state == PrepareAbort {
 			require.Equal(t, []Markers{{"t", 7, 1, state == PrepareCommit, 0, []TopicPartition{orders0}}}, markers)
@@ -579,7 +592,7 @@ func TestRecordsThatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Each id is for itself: what is done for all of them is done for each.
+// IDs are independent of each other, and an operation on the whole shard covers each of them.
 func TestSeveralIDs(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1000, 0)
@@ -589,7 +602,7 @@ func TestSeveralIDs(t *testing.T) {
 	s := NewShard(DefaultConfig(), newID)
 	ps := make(map[string]Producer)
 	for _, id := range []string{"c", "a", "b", "idle"} {
-		p, code, fx := s.InitProducerID(now, id, 60000, nobody)
+		p, code, fx := s.InitProducerID(now, id, 60000, noProducer)
 		require.Zero(t, code)
 		ps[id], log = p, append(log, fx.Records...)
 		if id == "idle" {
@@ -632,21 +645,22 @@ func TestSeveralIDs(t *testing.T) {
 	require.Empty(t, loaded.IDs())
 }
 
-// While markers are outstanding nobody is told who else he is.
+// While markers are outstanding, InitProducerId and EndTxn v5 return CONCURRENT_TRANSACTIONS before
+// they check the producer.
 func TestOutstandingMarkersComeFirst(t *testing.T) {
 	t.Parallel()
-	d, p := at(t, Ongoing, false)
-	d.waits = true
+	d, p := driverInState(t, Ongoing, false)
+	d.deferMarkers = true
 	require.Zero(t, second(d.end(p, false, 4)))
-	for _, given := range []Producer{nobody, p, {8, 1}, {7, 0}} {
+	for _, given := range []Producer{noProducer, p, {8, 1}, {7, 0}} {
 		require.Equal(t, errcode.ConcurrentTransactions, second(d.init(given)), "%v", given)
 		require.Equal(t, errcode.ConcurrentTransactions, second(d.end(Producer{8, 1}, true, 5)), "%v", given)
 	}
-	// They are written in any order, and in pieces.
-	d, p = at(t, Ongoing, false)
+	// Markers can be written in any order and in several calls.
+	d, p = driverInState(t, Ongoing, false)
 	more := []TopicPartition{{"b", 1}, {"a", 2}, {"b", 0}, {"c", 0}}
 	require.Zero(t, d.add(p, 0, more...))
-	d.waits = true
+	d.deferMarkers = true
 	require.Zero(t, second(d.end(p, false, 4)))
 	d.apply(d.s.MarkersWritten(d.now, "t", more...))
 	desc, _ := d.s.Describe("t")
@@ -655,11 +669,12 @@ func TestOutstandingMarkersComeFirst(t *testing.T) {
 	require.Equal(t, CompleteAbort, d.state())
 }
 
-// What a log knows of a producer is not all: an epoch whose answer may have been lost is known until the coordinator moves only. And a log may name partitions in any order.
-func TestWhatALogForgets(t *testing.T) {
+// The log does not store the previous epoch, so a new coordinator fences a retry after a lost
+// response. A record can also list its partitions in any order.
+func TestReplayDropsLastEpochAndSortsPartitions(t *testing.T) {
 	t.Parallel()
 	d := newDriver(t)
-	p, _ := d.init(nobody)
+	p, _ := d.init(noProducer)
 	p, _ = d.init(p)
 	p, _ = d.init(p)
 	require.Equal(t, Producer{0, 2}, p)
@@ -676,10 +691,10 @@ func TestWhatALogForgets(t *testing.T) {
 	}
 }
 
-// The id of before is forgotten with the next transaction that the new one ends.
+// The coordinator forgets the previous producer ID once the new ID has ended a transaction.
 func TestPreviousIDIsForgotten(t *testing.T) {
 	t.Parallel()
-	d, old := at(t, Ongoing, false)
+	d, old := driverInState(t, Ongoing, false)
 	d.s.entries["t"].epoch, old.Epoch = maxEpoch-1, maxEpoch-1
 	next, _ := d.end(old, true, 5)
 	require.Equal(t, Producer{8, 0}, next)
