@@ -2,20 +2,20 @@ package wire
 
 import "strconv"
 
-// Key is an API key: the kind of a request.
+// Key is an API key, which identifies the type of a request.
 type Key int16
 
-// api is one line of the table of served APIs.
+// api is one row of the table of served APIs.
 type api struct {
-	name     string
-	min, max int16
-	flexible int16
-	refused  int16 // versions below are advertised but refused
-	unlisted bool  // answered, but left out of ApiVersions
+	name      string
+	min, max  int16
+	flexible  int16 // the first version with compact fields and tag sections, or -1
+	minServed int16 // lower versions are advertised but rejected
+	unlisted  bool  // served, but omitted from the ApiVersions response
 }
 
-// lowest is the first version that is served.
-func (a api) lowest() int16 { return max(a.min, a.refused) }
+// lowest returns the lowest version that is served.
+func (a api) lowest() int16 { return max(a.min, a.minServed) }
 
 func lookup(k Key) (api, bool) {
 	if k < 0 || int(k) >= len(apis) || apis[k].name == "" {
@@ -24,7 +24,8 @@ func lookup(k Key) (api, bool) {
 	return apis[k], true
 }
 
-// String gives Kafka's name of the API ("InitProducerId"), or "key 52" for one that a broker listener doesn't serve.
+// String returns Kafka's name for the API, such as "InitProducerId". For an API that a broker
+// listener does not serve, it returns the number, such as "key 52".
 func (k Key) String() string {
 	if a, ok := lookup(k); ok {
 		return a.name
@@ -32,7 +33,7 @@ func (k Key) String() string {
 	return "key " + strconv.Itoa(int(k))
 }
 
-// KeyNamed finds an API by Kafka's name.
+// KeyNamed looks up an API by Kafka's name for it.
 func KeyNamed(name string) (Key, bool) {
 	for k := range apis {
 		if name != "" && apis[k].name == name {
@@ -42,8 +43,8 @@ func KeyNamed(name string) (Key, bool) {
 	return 0, false
 }
 
-// Keys lists every API a 4.4 broker serves, ascending, those it doesn't
-// advertise included.
+// Keys returns the APIs that a Kafka 4.4 broker serves, in ascending order. It includes those that
+// the broker does not advertise.
 func Keys() []Key {
 	var keys []Key
 	for k := range apis {
@@ -54,9 +55,9 @@ func Keys() []Key {
 	return keys
 }
 
-// Advertised returns the version range of k that is served under the newest release; package release
-// narrows it for the others. ok is false for keys that Kafka's ApiVersions response omits: unknown
-// ones, and the telemetry APIs 71 and 72, which are served anyway.
+// Advertised returns the versions of k that the newest release advertises. Package release narrows
+// the range for other releases. ok is false for a key that Kafka's ApiVersions response omits. That
+// applies to unknown keys, and to the telemetry APIs 71 and 72, although those are served.
 func Advertised(k Key) (min, max int16, ok bool) {
 	a, ok := lookup(k)
 	if !ok || a.unlisted {
@@ -65,30 +66,33 @@ func Advertised(k Key) (min, max int16, ok bool) {
 	return a.min, a.max, true
 }
 
-// Accepted tells whether a request of this key and version is handled. It
-// differs from [Advertised] for Produce (below 3 advertised, refused) and the
-// telemetry APIs. Whatever is not accepted closes the connection without an
-// answer, except unknown versions of ApiVersions.
+// Accepted reports whether the broker handles requests with this key and version. It differs from
+// [Advertised] for the telemetry APIs, and for Produce versions below 3, which are advertised but
+// rejected.
+//
+// A request that is not accepted closes the connection without a response. The exception is an
+// unknown version of ApiVersions.
 func Accepted(k Key, version int16) bool {
 	a, ok := lookup(k)
 	return ok && version >= a.lowest() && version <= a.max
 }
 
-// Flexible tells whether this version of k has compact fields and tag sections
-// (KIP-482). It is also answered for versions that are not accepted.
+// Flexible reports whether this version of k has compact fields and tag sections (KIP-482). The
+// version need not be accepted.
 func Flexible(k Key, version int16) bool {
 	a, ok := lookup(k)
 	return ok && a.flexible >= 0 && version >= a.flexible
 }
 
-// Feature is a line of the feature tables in the ApiVersions answer.
+// Feature is one entry of the feature lists in the ApiVersions response.
 type Feature struct {
 	Name      string
 	Min, Max  int16 // supported levels
-	Finalized int16 // the level in force; 0 is left out of the answer
+	Finalized int16 // the active level; the response omits a level of 0
 }
 
-// Features gives what a fresh 4.3.1 cluster supports and has finalized, by name.
+// Features returns the supported and finalized features of a new Kafka 4.3.1 cluster, sorted by
+// name.
 func Features() []Feature {
 	return []Feature{
 		{"eligible.leader.replicas.version", 0, 1, 1},

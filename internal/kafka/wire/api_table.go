@@ -86,10 +86,9 @@ const (
 	UnregisterController                  Key = 94
 )
 
-// apis says for every key which versions a 4.4 broker serves. flexible is the
-// first version with compact fields and tag sections; -1: none.
+// apis lists the versions that a Kafka 4.4 broker serves for each key.
 var apis = [...]api{
-	Produce:                      {name: "Produce", min: 0, max: 13, flexible: 9, refused: 3},
+	Produce:                      {name: "Produce", min: 0, max: 13, flexible: 9, minServed: 3},
 	Fetch:                        {name: "Fetch", min: 4, max: 18, flexible: 12},
 	ListOffsets:                  {name: "ListOffsets", min: 1, max: 11, flexible: 6},
 	Metadata:                     {name: "Metadata", min: 0, max: 13, flexible: 9},

@@ -13,9 +13,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
-// Decode decodes a request body that passed [CheckBody], whose text says whether all
-// its strings are UTF-8. Byte fields (the records of a Produce request) point into
-// body, strings are copies. The response belongs to req.ResponseKind().
+// Decode decodes a request body that has passed [CheckBody]. text is CheckBody's result of the same
+// name. Byte fields, such as the records of a Produce request, point into body. Strings are copied.
+// Use req.ResponseKind() to create the response.
 func Decode(k Key, version int16, body []byte, text bool) (kmsg.Request, error) {
 	req := kmsg.RequestForKey(int16(k))
 	if req == nil {
@@ -27,7 +27,7 @@ func Decode(k Key, version int16, body []byte, text bool) (kmsg.Request, error) 
 		err = checkACLCodes(req)
 	}
 	if err == nil && !text {
-		err = retext(reflect.ValueOf(req))
+		err = sanitizeStrings(reflect.ValueOf(req))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%v v%d: %w", k, version, err)
@@ -37,8 +37,8 @@ func Decode(k Key, version int16, body []byte, text bool) (kmsg.Request, error) 
 
 var errACLCode = errors.New("code 0 (unknown) for a resource type, pattern, operation or permission")
 
-// checkACLCodes: Kafka takes the ACL requests apart while it parses them, and
-// closes the connection on a code 0. Other codes it doesn't know are answered.
+// checkACLCodes rejects an ACL request that contains the enum code 0. Kafka validates these
+// requests while it parses them, so a 0 closes the connection. Other unknown codes get a response.
 func checkACLCodes(req kmsg.Request) error {
 	bad := false
 	check := func(codes ...int8) { bad = bad || slices.Contains(codes, 0) }
@@ -60,15 +60,21 @@ func checkACLCodes(req kmsg.Request) error {
 	return nil
 }
 
-// CheckBody walks a request body without decoding it. It refuses one that is too
-// short, has an array longer than the rest of the body, or a null where none may
-// be. Such a request closes its connection. Bytes after the end are no error.
-// What Kafka reads in several ways and kmsg in one becomes that one in the body: the mark of a null structure is -1, a length that Java takes for
-// negative is that of a null, such a number of tags is 0, and the size of a known tag is what it takes.
+// CheckBody validates a request body without decoding it. It rejects a body that is truncated, has
+// an array longer than the remaining bytes, or has a null in a non-nullable field. Such a request
+// closes its connection. Trailing bytes are allowed.
 //
-// cost estimates how many bytes decoding the body will take beside the body itself:
-// kmsg's structures can be some 30 times as large as the bytes that announce them, so
-// many of them at once want a budget. text says that all strings are UTF-8.
+// Kafka accepts several encodings of some values for which kmsg accepts only one. CheckBody
+// rewrites these in place:
+//
+//   - The marker of a null struct becomes -1.
+//   - A compact length that is negative in Java becomes null.
+//   - A tag count that is negative in Java becomes 0.
+//   - The declared size of a known tag becomes its actual size.
+//
+// cost estimates the bytes that decoding will allocate, in addition to the body. kmsg's structs can
+// be about 30 times as large as their encoding, so concurrent requests need a memory budget. text
+// reports whether all strings are valid UTF-8.
 func CheckBody(k Key, version int16, body []byte) (cost int, text bool, err error) {
 	p := programFor(k, version)
 	if p == nil {
@@ -78,10 +84,10 @@ func CheckBody(k Key, version int16, body []byte) (cost int, text bool, err erro
 	if err := w.run(p.ops); err != nil {
 		return 0, false, fmt.Errorf("%v v%d: %w", k, version, err)
 	}
-	return w.cost, !w.odd, nil
+	return w.cost, !w.invalidUTF8, nil
 }
 
-// program is a schema at one version, with runs of fixed fields joined.
+// program is a schema compiled for one version. Consecutive fixed-size fields share one op.
 type program struct {
 	ops     []op
 	compact bool
@@ -91,12 +97,12 @@ type op struct {
 	kind     opKind
 	nullable bool
 	name     string
-	size     int    // skip: bytes; array: the least an element takes
-	elemCost int    // array: what an element costs in memory
-	flat     bool   // array: all elements have just size bytes
-	ops      []op   // array, structure
-	tags     []int  // tags: the numbers known
-	tagOps   [][]op // tags: what each holds, nil where this version has it not
+	size     int    // skipOp: the bytes to skip; arrayOp: the minimum size of an element
+	elemCost int    // arrayOp: the memory that a decoded element uses
+	flat     bool   // arrayOp: every element has exactly size bytes
+	ops      []op   // arrayOp, structOp: the ops of an element or of the fields
+	tags     []int  // tagsOp: the known tag numbers
+	tagOps   [][]op // tagsOp: the ops of each tag, or nil if this version lacks the tag
 }
 
 type opKind uint8
@@ -110,8 +116,9 @@ const (
 	tagsOp
 )
 
-// programs are compiled when first used: a test broker sees few of the 240.
-var programs concurrent.Map // of programKey to *program
+// programs caches each program on first use, because a test broker sees only a few of the hundreds
+// of request versions.
+var programs concurrent.Map // programKey to *program
 
 type programKey struct {
 	key     Key
@@ -131,14 +138,14 @@ func programFor(k Key, version int16) *program {
 	return p
 }
 
-// compile makes the program of a structure's fields at one version.
+// compile returns the ops for a struct's fields at one version.
 func compile(fields []field, version int16, compact bool) []op {
 	var ops []op
 	tags := op{kind: tagsOp}
 	for i := range fields {
 		f := &fields[i]
 		if !f.versions.has(version) {
-			if f.tag >= 0 { // Kafka knows it, and refuses it where it doesn't belong
+			if f.tag >= 0 { // Kafka rejects a known tag in a version that lacks it
 				tags.tags = append(tags.tags, f.tag)
 				tags.tagOps = append(tags.tagOps, nil)
 			}
@@ -175,17 +182,17 @@ func compileField(f *field, version int16, compact bool) op {
 	case arrayField:
 		o.kind = arrayOp
 		o.ops = []op{compileField(f.elem, version, compact)}
-		if f.elem.kind == structField { // an element of an array is never null
+		if f.elem.kind == structField { // an array element is never null
 			o.ops = o.ops[0].ops
 		}
-		o.size, o.flat = leastSize(o.ops, compact)
+		o.size, o.flat = minSize(o.ops, compact)
 		o.elemCost = f.elem.goSize()
 	}
 	return o
 }
 
-// leastSize gives the fewest bytes ops can take, and whether it is always as many.
-func leastSize(ops []op, compact bool) (size int, flat bool) {
+// minSize returns the minimum encoded size of ops. flat reports whether that size is fixed.
+func minSize(ops []op, compact bool) (size int, flat bool) {
 	flat = true
 	for i := range ops {
 		switch o := &ops[i]; o.kind {
@@ -200,7 +207,7 @@ func leastSize(ops []op, compact bool) (size int, flat bool) {
 			if o.nullable {
 				size++
 			} else {
-				inner, _ := leastSize(o.ops, compact)
+				inner, _ := minSize(o.ops, compact)
 				size += inner
 			}
 		case tagsOp:
@@ -225,12 +232,12 @@ var (
 
 func errAt(name string, err error) error { return fmt.Errorf("%s: %w", name, err) }
 
-// walker goes over a body along a program.
+// walker validates a body by running a program over it.
 type walker struct {
-	rest    []byte
-	compact bool
-	odd     bool // a string is not UTF-8
-	cost    int
+	rest        []byte
+	compact     bool
+	invalidUTF8 bool // some string is not valid UTF-8
+	cost        int
 }
 
 func (w *walker) run(ops []op) error {
@@ -264,8 +271,8 @@ func (w *walker) step(o *op) error {
 			return fmt.Errorf("%s: %d bytes announced, %d are left", o.name, n, len(w.rest))
 		}
 		if o.kind == stringOp && !utf8.Valid(w.rest[:n]) {
-			w.odd = true
-			w.cost += utf8.UTFMax * n // its Text
+			w.invalidUTF8 = true
+			w.cost += utf8.UTFMax * n // for the copy with replacement characters
 		}
 		w.rest = w.rest[n:]
 	case arrayOp:
@@ -277,7 +284,7 @@ func (w *walker) step(o *op) error {
 			}
 			mark := w.rest
 			w.rest = w.rest[1:]
-			if int8(mark[0]) < 0 { // Kafka takes every negative mark for null, kmsg only this one
+			if int8(mark[0]) < 0 { // Kafka reads any negative marker as null, kmsg only -1
 				mark[0] = 0xff
 				return nil
 			}
@@ -310,7 +317,8 @@ func (w *walker) array(o *op) error {
 	return nil
 }
 
-// length reads the length in front of a string, bytes or array; -1 is an allowed null.
+// length reads the length prefix of a string, a byte field or an array. It returns -1 for null, or
+// an error if the field is not nullable.
 func (w *walker) length(o *op) (int, error) {
 	var n int
 	switch {
@@ -345,11 +353,11 @@ func (w *walker) length(o *op) (int, error) {
 	return n, nil
 }
 
-// longZero is a zero as long as the varints that Java takes for negative numbers.
+// longZero encodes 0 in five bytes, so it can overwrite any varint that is negative in Java.
 const longZero = "\x80\x80\x80\x80\x00"
 
-// tagSection walks known tags by their schema and skips unknown ones. As in Kafka, a number of tags that is negative in Java is none, and the size of
-// a known tag is not looked at.
+// tagSection validates known tags against their schemas and skips unknown tags. As in Kafka, a tag
+// count that is negative in Java means no tags, and the declared size of a known tag is ignored.
 func (w *walker) tagSection(o *op) error {
 	counted := w.rest
 	count, err := w.uvarint()
@@ -383,12 +391,13 @@ func (w *walker) tagSection(o *op) error {
 			return fmt.Errorf("tag %d: %d bytes announced, %d are left", tag, size, len(w.rest))
 		}
 		w.rest = w.rest[size:]
-		w.cost += 64 // an entry of kmsg's map of unknown tags
+		w.cost += 64 // an entry in kmsg's map of unknown tags
 	}
 	return nil
 }
 
-// knownTag walks the value of a tag along ops. sized begins with the size, as a varint of what it announces.
+// knownTag validates a tag's value against ops, and overwrites a wrong declared size with the
+// actual size. size is the declared size, and sized starts at its varint.
 func (w *walker) knownTag(tag uint32, ops []op, sized []byte, size int) error {
 	if ops == nil {
 		return fmt.Errorf("tag %d is not valid in this version", tag)
@@ -399,7 +408,7 @@ func (w *walker) knownTag(tag uint32, ops []op, sized []byte, size int) error {
 	}
 	if took := len(value) - len(w.rest); took != size {
 		n := len(sized) - len(value)
-		if took>>(7*n) > 0 { // only one that is larger by far: nobody means that
+		if took>>(7*n) > 0 { // the actual size does not fit in the varint's n bytes
 			return fmt.Errorf("tag %d: %d bytes announced, it takes %d", tag, size, took)
 		}
 		for i := range n {
@@ -421,7 +430,7 @@ func (w *walker) uvarint() (uint32, error) {
 	return v, err
 }
 
-// readUvarint reads the unsigned varint at the start of b, and how long it is.
+// readUvarint returns the unsigned varint at the start of b, and its length in bytes.
 func readUvarint(b []byte) (v uint32, n int, err error) {
 	for shift := 0; shift < 35; shift += 7 {
 		if n == len(b) {

@@ -15,13 +15,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// checkBody is CheckBody for a test that only asks whether a body passes.
+// checkBody returns only the error of CheckBody.
 func checkBody(k Key, version int16, body []byte) error {
 	_, _, err := CheckBody(k, version, body)
 	return err
 }
 
-// checkAndDecode is what a connection does with a body.
+// checkAndDecode validates and decodes a body, as a connection does.
 func checkAndDecode(k Key, version int16, body []byte) (kmsg.Request, error) {
 	_, text, err := CheckBody(k, version, body)
 	if err != nil {
@@ -30,8 +30,8 @@ func checkAndDecode(k Key, version int16, body []byte) (kmsg.Request, error) {
 	return Decode(k, version, body, text)
 }
 
-// fill sets every field under v to something random; where a null is possible on
-// the wire, it is null now and then. Lists are short, so that a request stays small.
+// fill sets every field under v to a random value. Nullable fields are sometimes null. Lists are
+// short, so that requests stay small.
 func fill(rng *rand.Rand, v reflect.Value, depth int) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -80,7 +80,7 @@ func fill(rng *rand.Rand, v reflect.Value, depth int) {
 	}
 }
 
-// randomRequest gives a request with random content.
+// randomRequest returns a request with random content.
 func randomRequest(rng *rand.Rand, k Key, version int16) kmsg.Request {
 	req := kmsg.RequestForKey(int16(k))
 	fill(rng, reflect.ValueOf(req).Elem(), 0)
@@ -91,8 +91,8 @@ func randomRequest(rng *rand.Rand, k Key, version int16) kmsg.Request {
 	return req
 }
 
-// clearLaterTags takes out what kmsg would send at any version and Kafka takes
-// from a certain one only.
+// clearLaterTags clears the tagged fields that are newer than the request's version. kmsg would
+// encode them in any flexible version, but Kafka rejects them.
 func clearLaterTags(fetch *kmsg.FetchRequest) {
 	if fetch.Version < 15 {
 		fetch.ReplicaState.Default()
@@ -122,8 +122,8 @@ func forEachRequest(f func(k Key, version int16)) {
 	}
 }
 
-// The schemas and kmsg were written apart: what kmsg encodes must be walked to
-// its very end, whatever is in it, and nothing shorter may pass.
+// The schemas were written independently of kmsg. The walker must consume exactly the bytes that
+// kmsg encodes for any content, and must reject every truncated body.
 func TestBodiesOfKmsgAreAccepted(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -207,7 +207,8 @@ func TestEveryNegativeMarkDecodesAsNull(t *testing.T) {
 	}
 }
 
-// What Java reads as a negative number is a null, or no tags; the size of a known tag is not looked at.
+// A length that is negative in Java means null, and such a tag count means no tags. The declared
+// size of a known tag is ignored.
 func TestNumbersThatAreNegativeInJava(t *testing.T) {
 	t.Parallel()
 	for _, n := range []string{"\xff\xff\xff\xff\x0f", "\x81\x80\x80\x80\x08"} {
@@ -230,7 +231,7 @@ func TestNumbersThatAreNegativeInJava(t *testing.T) {
 	}
 }
 
-// The log keeps what a producer sent as it lies in the frame; kmsg must not copy it.
+// The log keeps a producer's records in the frame's memory, so kmsg must not copy them.
 func TestProducedRecordsPointIntoTheFrame(t *testing.T) {
 	t.Parallel()
 	for version := int16(3); version <= 13; version++ {
@@ -277,7 +278,7 @@ func TestACLRequestsWithCodeZero(t *testing.T) {
 	}
 }
 
-// What kmsg allocates must stay within what CheckBody says, or the broker's budget is worthless.
+// The broker's memory budget relies on CheckBody's cost as an estimate of what kmsg allocates.
 func TestTheCostCoversDecoding(t *testing.T) {
 	topics := 2000
 	in := kmsg.NewPtrMetadataRequest()
@@ -309,7 +310,7 @@ func FuzzRequest(f *testing.F) {
 	})
 	f.Fuzz(func(t *testing.T, frame []byte) {
 		var h Header
-		body, err := h.ParseWithLegacy(bytes.Clone(frame)) // whose marks of null may change
+		body, err := h.ParseWithLegacy(bytes.Clone(frame)) // CheckBody may rewrite null markers
 		if err != nil || !Decodable(h.Key, h.Version) {
 			return
 		}

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Code is a Kafka error code as it stands in an answer. [None] is success.
+// Code is a Kafka error code in a response. [None] means success.
 type Code int16
 
 //go:embed error-codes.json
@@ -33,13 +33,13 @@ func (c Code) info() codeInfo {
 	return codeInfo{Name: "UNKNOWN_CODE_" + strconv.Itoa(int(c))}
 }
 
-// String gives Kafka's own name, such as NOT_LEADER_OR_FOLLOWER.
+// String returns Kafka's name for the code, such as NOT_LEADER_OR_FOLLOWER.
 func (c Code) String() string { return c.info().Name }
 
-// Retriable tells whether Kafka's clients may repeat the request that got c.
+// Retriable reports whether Kafka's clients may retry a request that failed with c.
 func (c Code) Retriable() bool { return c.info().Retriable }
 
-// Codes lists every code Kafka 4.3.1 knows, ascending from -1.
+// Codes returns all error codes of Kafka 4.3.1, in ascending order from -1.
 func Codes() []Code {
 	all := make([]Code, len(codeTable()))
 	for i := range all {

@@ -8,9 +8,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
-// CheckEncodable returns an error that names the first string of a message that exceeds the
-// protocol's 32767 bytes. For such a message, AppendTo returns nil since kmsg 1.15.2; earlier
-// versions write a frame that clients cannot read.
+// CheckEncodable returns an error that names the first string in a message that exceeds the
+// protocol's limit of 32767 bytes. For such a message, AppendTo returns nil since kmsg 1.15.2.
+// Earlier versions write a frame that clients cannot read.
 func CheckEncodable(message any) error {
 	if path, size := overlong(reflect.ValueOf(message)); size > 0 {
 		return fmt.Errorf("the string %s has %d bytes; the protocol allows %d", path[min(1, len(path)):], size, math.MaxInt16)
@@ -48,7 +48,8 @@ func overlong(v reflect.Value) (path string, size int) {
 
 var typesWithStrings concurrent.Map // reflect.Type to bool
 
-// hasStrings lets overlong skip lists of partitions, which are most of a large message.
+// hasStrings reports whether a type can contain a string. It lets overlong skip lists of
+// partitions, which make up most of a large message.
 func hasStrings(t reflect.Type) bool {
 	if known, ok := typesWithStrings.Load(t); ok {
 		return known.(bool)

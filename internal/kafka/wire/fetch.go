@@ -5,40 +5,40 @@ import (
 	"math/bits"
 )
 
-// FetchResponse is the answer to a Fetch, versions 4-18. Its records are slices
-// of the logs' own memory; they are written without being copied.
+// FetchResponse is a Fetch response, versions 4 to 18. Its records point into the logs' memory and
+// are written without being copied.
 type FetchResponse struct {
 	ThrottleMillis int32
 	ErrorCode      Code  // v7+
 	SessionID      int32 // v7+
 	Topics         []FetchTopic
-	NodeEndpoints  []FetchNode // v16+; leaders named in CurrentLeader
+	NodeEndpoints  []FetchNode // v16+; the leaders that CurrentLeader names
 }
 
-// FetchTopic is one run of partitions of the same topic.
+// FetchTopic holds consecutive partitions of one topic in a response.
 type FetchTopic struct {
 	Topic      string   // v4-12
 	TopicID    [16]byte // v13+
 	Partitions []FetchPartition
 }
 
-// FetchPartition is the answer for one partition. Start from [NewFetchPartition]:
-// the zero value names broker 0 as preferred replica.
+// FetchPartition is the response for one partition. Create it with [NewFetchPartition], because the
+// zero value names broker 0 as the preferred replica.
 type FetchPartition struct {
 	Partition            int32
 	ErrorCode            Code
 	HighWatermark        int64
 	LastStableOffset     int64
 	LogStartOffset       int64                // v5+
-	AbortedTransactions  []AbortedTransaction // nil is null, empty is an empty list
+	AbortedTransactions  []AbortedTransaction // nil is encoded as null
 	PreferredReadReplica int32                // v11+; -1: none
-	Records              [][]byte             // one after the other; empty is an empty byte string, never null
+	Records              [][]byte             // concatenated; never encoded as null
 	DivergingEpoch       EpochEndOffset       // v12+; {-1, -1}: none
-	CurrentLeader        LeaderIDAndEpoch     // v12+ on the wire, Kafka fills it from v16; {-1, -1}: none
+	CurrentLeader        LeaderIDAndEpoch     // v12+, but Kafka sets it only from v16; {-1, -1}: none
 }
 
-// NewFetchPartition gives an entry with an error (or None), offsets -1 and no
-// records, leader, diverging epoch or preferred replica.
+// NewFetchPartition returns a partition response with the given code, which may be None. Its
+// offsets are -1, and it has no records, leader, diverging epoch or preferred replica.
 func NewFetchPartition(partition int32, code Code) FetchPartition {
 	return FetchPartition{
 		Partition:            partition,
@@ -52,10 +52,11 @@ func NewFetchPartition(partition int32, code Code) FetchPartition {
 	}
 }
 
-// AbortedTransaction is where an aborted transaction of a producer begins.
+// AbortedTransaction identifies an aborted transaction by its producer and first offset.
 type AbortedTransaction struct{ ProducerID, FirstOffset int64 }
 
-// EpochEndOffset is the largest epoch not above the asked one, and where it ends.
+// EpochEndOffset is the largest leader epoch that does not exceed the requested epoch, and its end
+// offset.
 type EpochEndOffset struct {
 	Epoch     int32
 	EndOffset int64
@@ -64,32 +65,34 @@ type EpochEndOffset struct {
 // LeaderIDAndEpoch names a partition's leader.
 type LeaderIDAndEpoch struct{ LeaderID, LeaderEpoch int32 }
 
-// FetchNode is how a broker can be reached.
+// FetchNode is a broker's endpoint.
 type FetchNode struct {
 	NodeID int32
 	Host   string
 	Port   int32
-	Rack   string // "" is null
+	Rack   string // "" is encoded as null
 }
 
-// FetchEncoder encodes Fetch answers. One per connection: it reuses its memory.
-// The zero value is ready.
+// FetchEncoder encodes Fetch responses. It reuses its memory, so each connection needs its own. The
+// zero value is ready to use.
 type FetchEncoder struct {
-	head []byte   // everything but the records, one piece after the other
-	cuts []int    // where a piece of head ends and records follow
-	bufs [][]byte // what Encode returned
+	head []byte   // the frame without its records
+	cuts []int    // the offsets in head at which records are inserted
+	bufs [][]byte // the last result of Encode
 }
 
-// Encode gives the frame of r as slices to be written in order (net.Buffers):
-// its own bytes and r's records between them. They are valid until the next
-// Encode, except the records, which are the logs'. Versions are 4 to 18.
+// Encode returns the frame of r as slices to be written in order, as with net.Buffers. version must
+// be from 4 to 18.
+//
+// The slices alternate between the encoder's buffer and r's records. Those in the buffer are valid
+// until the next call on e. The records belong to the logs.
 func (e *FetchEncoder) Encode(correlationID int32, version int16, r *FetchResponse) [][]byte {
 	e.head, e.cuts = e.head[:0], e.cuts[:0]
 	records := e.encode(correlationID, version, r)
 	binary.BigEndian.PutUint32(e.head, uint32(len(e.head)-4+records))
 
-	// head is complete and won't move any more, so it can be cut.
-	clear(e.bufs[:cap(e.bufs)]) // don't keep old records alive
+	// head is complete and will not be reallocated, so it is safe to slice.
+	clear(e.bufs[:cap(e.bufs)]) // release the previous response's records
 	e.bufs = e.bufs[:0]
 	start, cut := 0, 0
 	for t := range r.Topics {
@@ -110,7 +113,7 @@ func (e *FetchEncoder) Encode(correlationID int32, version int16, r *FetchRespon
 	return e.bufs
 }
 
-// encode writes head and notes the cuts; it returns the size of all records.
+// encode fills e.head and e.cuts, and returns the total size of the records.
 func (e *FetchEncoder) encode(correlationID int32, version int16, r *FetchResponse) (records int) {
 	flexible := Flexible(Fetch, version)
 	dst := append(e.head, 0, 0, 0, 0)
@@ -156,14 +159,15 @@ func (e *FetchEncoder) encode(correlationID int32, version int16, r *FetchRespon
 	return records
 }
 
-// QuotaSize is what Kafka counts of an answer against a client's quota: its body and 4 bytes, but not the brokers that hints name.
+// QuotaSize returns the bytes that Kafka charges to a client's quota for a response. That is the
+// size of the body without NodeEndpoints, plus 4.
 func (e *FetchEncoder) QuotaSize(version int16, r *FetchResponse) int {
 	bare := *r
 	bare.NodeEndpoints = nil
 	e.head, e.cuts = e.head[:0], e.cuts[:0]
 	records := e.encode(0, version, &bare)
 	header := len(appendResponseHeader(e.head[len(e.head):], 0, Fetch, version))
-	return len(e.head) - header + records // and the length in front is 4 bytes, too
+	return len(e.head) - header + records // the size prefix in head supplies the 4 bytes
 }
 
 // appendPartition appends a partition's fields up to the records.
@@ -206,13 +210,13 @@ func appendPartitionTags(dst []byte, p *FetchPartition) []byte {
 	}
 	dst = append(dst, count)
 	if diverging {
-		dst = append(dst, 0, 13) // tag, size: int32, int64, no tags
+		dst = append(dst, 0, 13) // tag 0 has 13 bytes: int32, int64, empty tag section
 		dst = appendInt32(dst, p.DivergingEpoch.Epoch)
 		dst = appendInt64(dst, p.DivergingEpoch.EndOffset)
 		dst = append(dst, 0)
 	}
 	if leader {
-		dst = append(dst, 1, 9) // tag, size: two int32, no tags
+		dst = append(dst, 1, 9) // tag 1 has 9 bytes: two int32s, empty tag section
 		dst = appendInt32(dst, p.CurrentLeader.LeaderID)
 		dst = appendInt32(dst, p.CurrentLeader.LeaderEpoch)
 		dst = append(dst, 0)
@@ -220,7 +224,7 @@ func appendPartitionTags(dst []byte, p *FetchPartition) []byte {
 	return dst
 }
 
-// appendNodeEndpoints appends the answer's tag section: 0 NodeEndpoints, from v16.
+// appendNodeEndpoints appends the response's tag section. From v16, tag 0 holds NodeEndpoints.
 func appendNodeEndpoints(dst []byte, version int16, nodes []FetchNode) []byte {
 	if version < 16 || len(nodes) == 0 {
 		return append(dst, 0)
@@ -253,7 +257,7 @@ func appendInt16(dst []byte, v int16) []byte { return binary.BigEndian.AppendUin
 func appendInt32(dst []byte, v int32) []byte { return binary.BigEndian.AppendUint32(dst, uint32(v)) }
 func appendInt64(dst []byte, v int64) []byte { return binary.BigEndian.AppendUint64(dst, uint64(v)) }
 
-// appendLength appends the length of an array or bytes; -1 is null.
+// appendLength appends the length of an array or a byte field. -1 means null.
 func appendLength(dst []byte, n int, compact bool) []byte {
 	if compact {
 		return binary.AppendUvarint(dst, uint64(n+1))
@@ -270,5 +274,5 @@ func appendString(dst []byte, s string, compact bool) []byte {
 	return append(dst, s...)
 }
 
-// uvarintSize is how many bytes n takes as an unsigned varint.
+// uvarintSize returns the size of n as an unsigned varint.
 func uvarintSize(n int) int { return (bits.Len64(uint64(n)|1) + 6) / 7 }

@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Message is r as kmsg's struct, as a client of this version would read it, with a copy of the records: for who wants to look at
-// an answer, not for sending it.
+// Message returns r as a client of this version would decode it. It copies the records, so use it
+// to inspect a response and not to send one.
 func (r *FetchResponse) Message(version int16) *kmsg.FetchResponse {
 	frame := bytes.Join(new(FetchEncoder).Encode(0, version, r), nil)
 	header := 4 + len(appendResponseHeader(nil, 0, Fetch, version))

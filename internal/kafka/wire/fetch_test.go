@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// randomFetch gives the same answer in our form and in kmsg's, which is told to
-// leave out what a version doesn't have.
+// randomFetch returns the same random response as a FetchResponse and as kmsg's struct. The kmsg
+// struct has the version set, so that it encodes only that version's fields.
 func randomFetch(rng *rand.Rand, version int16) (*FetchResponse, *kmsg.FetchResponse) {
 	ours := &FetchResponse{ThrottleMillis: rng.Int32(), ErrorCode: Code(rng.IntN(100)), SessionID: rng.Int32()}
 	theirs := kmsg.NewPtrFetchResponse()
@@ -79,7 +79,7 @@ func randomFetch(rng *rand.Rand, version int16) (*FetchResponse, *kmsg.FetchResp
 func TestFetchAnswersAreWhatKmsgEncodes(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(5, 6))
-	var e FetchEncoder // used again and again, as on a connection
+	var e FetchEncoder // reused, as on a connection
 	for version := int16(4); version <= 18; version++ {
 		for range 50 {
 			ours, theirs := randomFetch(rng, version)

@@ -10,40 +10,42 @@ import (
 )
 
 const (
-	// readAhead is a connection's buffer: most requests, of a record of 1 KiB too, come whole in one read of it.
+	// readAhead is the size of a connection's read buffer. Most requests fit in one read, including
+	// a Produce request with a record of 1 KiB.
 	readAhead = 2 << 10
-	// firstStep is how much of an announced frame is allocated for a stranger.
-	firstStep = 16 << 10
-	// maxTrust bounds what is allocated at once for a connection whose last frame was large.
-	maxTrust = 32 << 20
+	// minPrealloc is the most that a new connection allocates for a frame before its bytes arrive.
+	minPrealloc = 16 << 10
+	// maxPrealloc is the same limit for a connection that has sent large frames.
+	maxPrealloc = 32 << 20
 )
 
-// FrameReader cuts a connection's bytes into frames: an int32 size, then that
-// many bytes. It never allocates by an announced size alone: a frame's buffer
-// grows as its bytes arrive, and at once only to what the connection's last frames
-// have shown to be honest.
+// FrameReader splits a connection's bytes into frames. A frame is an int32 size followed by that
+// many bytes.
+//
+// The declared size alone never causes a large allocation. A frame's buffer grows as its bytes
+// arrive, and the sizes of the connection's recent frames limit its initial size.
 type FrameReader struct {
 	// Reserve, if set, is called before a large buffer is allocated. Next returns its error.
 	Reserve func(bytes int) error
 
-	r     *bufio.Reader
-	limit atomic.Int32
-	trust int // bytes allocated for a frame before any of it came
+	r        *bufio.Reader
+	limit    atomic.Int32
+	prealloc int // the most bytes to allocate for a frame before they arrive
 }
 
-// NewFrameReader reads frames of at most limit bytes (socket.request.max.bytes) from r.
+// NewFrameReader returns a reader for frames of at most limit bytes (socket.request.max.bytes).
 func NewFrameReader(r io.Reader, limit int32) *FrameReader {
-	f := &FrameReader{r: bufio.NewReaderSize(r, readAhead), trust: firstStep}
+	f := &FrameReader{r: bufio.NewReaderSize(r, readAhead), prealloc: minPrealloc}
 	f.SetLimit(limit)
 	return f
 }
 
-// SetLimit changes the largest frame size. It may be called while Next waits for a frame.
+// SetLimit changes the maximum frame size. It may be called while Next waits for a frame.
 func (f *FrameReader) SetLimit(limit int32) { f.limit.Store(limit) }
 
-// Next returns the next frame without its size. The slice is the caller's. At
-// the end between two frames the error is io.EOF, within one io.ErrUnexpectedEOF;
-// a bad size is a [*FrameError].
+// Next returns the next frame without its size prefix. The caller owns the slice. The error is
+// io.EOF if the input ends between frames, io.ErrUnexpectedEOF if it ends inside a frame, and a
+// [*FrameError] for an invalid size.
 func (f *FrameReader) Next() ([]byte, error) {
 	head, err := f.r.Peek(4)
 	if err != nil {
@@ -61,14 +63,14 @@ func (f *FrameReader) Next() ([]byte, error) {
 	}
 	size := int(announced)
 	var buf []byte
-	for next := min(size, f.trust); len(buf) < size; next = min(size, 2*next) {
-		if next > firstStep && f.Reserve != nil {
+	for next := min(size, f.prealloc); len(buf) < size; next = min(size, 2*next) {
+		if next > minPrealloc && f.Reserve != nil {
 			if err := f.Reserve(next); err != nil {
 				return nil, err
 			}
 		}
 		grown := make([]byte, next)
-		// bufio reads large rests straight into the buffer, without its own.
+		// bufio bypasses its own buffer for large reads.
 		if _, err := io.ReadFull(f.r, grown[copy(grown, buf):]); errors.Is(err, io.EOF) {
 			return nil, io.ErrUnexpectedEOF
 		} else if err != nil {
@@ -76,13 +78,13 @@ func (f *FrameReader) Next() ([]byte, error) {
 		}
 		buf = grown
 	}
-	// Trust that was earned fades slowly: a producer's small frames between its large ones must not make those grow
-	// step by step again, which would copy them.
-	f.trust = min(max(2*size, f.trust-f.trust/64, firstStep), maxTrust)
+	// prealloc decays slowly, because a producer sends small frames between its large ones. After
+	// a quick decay, each large frame would be copied several times as its buffer grows.
+	f.prealloc = min(max(2*size, f.prealloc-f.prealloc/64, minPrealloc), maxPrealloc)
 	return buf, nil
 }
 
-// FrameError is a frame size that is zero, negative or over the limit.
+// FrameError reports a frame size that is zero, negative or over the limit.
 type FrameError struct{ Size, Limit int32 }
 
 func (e *FrameError) Error() string {

@@ -74,7 +74,7 @@ func TestBadFrameSizes(t *testing.T) {
 	require.NoError(t, err, "exactly the limit is fine")
 }
 
-// A client that announces 100 MiB and sends 1 KiB must not cost 100 MiB.
+// A client that declares 100 MiB and sends 1 KiB must not cause an allocation of 100 MiB.
 func TestAnAnnouncedSizeIsNotAllocated(t *testing.T) {
 	lie := binary.BigEndian.AppendUint32(nil, 100<<20)
 	lie = append(lie, make([]byte, 1<<10)...)
@@ -85,7 +85,7 @@ func TestAnAnnouncedSizeIsNotAllocated(t *testing.T) {
 		require.Equal(t, io.ErrUnexpectedEOF, err)
 	}
 	runtime.ReadMemStats(&after)
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(100*(firstStep+readAhead+4<<10)))
+	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(100*(minPrealloc+readAhead+4<<10)))
 }
 
 func BenchmarkFrameReader(b *testing.B) {
@@ -108,7 +108,7 @@ func BenchmarkFrameReader(b *testing.B) {
 	}
 }
 
-// endless gives the same bytes again and again, at most one round per read.
+// endless is a reader that repeats the same bytes forever. A read returns at most one repetition.
 type endless struct{ one, left []byte }
 
 func (e *endless) Read(p []byte) (int, error) {
@@ -122,11 +122,11 @@ func (e *endless) Read(p []byte) (int, error) {
 
 func TestLargeFrameReservesItsBuffers(t *testing.T) {
 	t.Parallel()
-	small, large := make([]byte, firstStep), make([]byte, 3*firstStep)
-	f := NewFrameReader(bytes.NewReader(framed(small, large, make([]byte, 64*firstStep))), 64*firstStep)
+	small, large := make([]byte, minPrealloc), make([]byte, 3*minPrealloc)
+	f := NewFrameReader(bytes.NewReader(framed(small, large, make([]byte, 64*minPrealloc))), 64*minPrealloc)
 	var largest int
 	f.Reserve = func(n int) error {
-		if n > 8*firstStep {
+		if n > 8*minPrealloc {
 			return io.ErrShortBuffer
 		}
 		largest = max(largest, n)

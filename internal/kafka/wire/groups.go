@@ -25,9 +25,9 @@ func MemberOf(req kmsg.Request) (group, member string, ok bool) {
 	return "", "", false
 }
 
-// GroupOf returns the one group that a request names, or "" for none or several.
+// GroupOf returns the group that a request names, or "" if it names none or several.
 func GroupOf(req kmsg.Request) string {
-	if group, _, ok := MemberOf(req); ok { // these are frequent, so avoid the slice
+	if group, _, ok := MemberOf(req); ok { // these requests are frequent, so avoid the slice
 		return group
 	}
 	if ids := GroupsOf(req); len(ids) == 1 {

@@ -10,7 +10,7 @@ import (
 )
 
 // setGroup stores "g" in v, which is a group ID, a list of them, or a struct with such fields. It
-// reports whether there was a place for it.
+// reports whether it found a field to set.
 func setGroup(v reflect.Value) (found bool) {
 	switch v.Kind() {
 	case reflect.String:

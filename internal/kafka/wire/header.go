@@ -10,17 +10,17 @@ type Header struct {
 	Key           Key
 	Version       int16
 	CorrelationID int32
-	ClientID      string // "" also for null, which Kafka treats the same
+	ClientID      string // "" for null, which Kafka treats like an empty ID
 }
 
-// Parse reads the header of a frame into h and returns what follows it. It
-// reuses h's client id where it is the same, so that a connection's own Header
-// costs no allocation per request.
+// Parse reads a frame's header into h and returns the body. It keeps h.ClientID if the ID is
+// unchanged, so a connection that reuses its Header allocates nothing per request.
 //
-// The error is an [*UnsupportedError] for a key or version that is not served;
-// key, version, correlation id and client id are filled then as far as they could be read.
-// ApiVersions is parsed at any version: the caller answers unknown ones in the v0
-// form ([Accepted] tells), without reading the body.
+// Parse returns an [*UnsupportedError] for a key or version that is not served. It still sets the
+// fields of h that it could read.
+//
+// As an exception, Parse accepts any version of ApiVersions. If [Accepted] rejects the version, the
+// caller must respond in the v0 format without reading the body.
 func (h *Header) Parse(frame []byte) (body []byte, err error) { return h.parse(frame, false) }
 
 // ParseWithLegacy is like Parse, and also accepts the [Legacy] versions.
@@ -55,19 +55,20 @@ func (h *Header) parse(frame []byte, legacy bool) (body []byte, err error) {
 	return rest, nil
 }
 
-// parseClientID reads the client id of a header's rest, which begins with the correlation id.
+// parseClientID reads the client ID and returns the bytes after it. rest starts at the correlation
+// ID.
 func (h *Header) parseClientID(rest []byte) ([]byte, error) {
 	if len(rest) < 6 {
 		return nil, errShort
 	}
 	n := int(int16(binary.BigEndian.Uint16(rest[4:])))
 	rest = rest[6:]
-	n = max(n, 0) // any negative length is a null
+	n = max(n, 0) // any negative length means null
 	if n > len(rest) {
 		return nil, fmt.Errorf("client id of %d bytes announced, %d are left", n, len(rest))
 	}
 	if string(rest[:n]) != h.ClientID {
-		id, err := writable(rest[:n])
+		id, err := sanitizeString(rest[:n])
 		if err != nil {
 			return nil, fmt.Errorf("client id: %w", err)
 		}
@@ -76,7 +77,7 @@ func (h *Header) parseClientID(rest []byte) ([]byte, error) {
 	return rest[n:], nil
 }
 
-// UnsupportedError is a key or version that the newest release does not serve.
+// UnsupportedError reports a key or version that the newest release does not serve.
 type UnsupportedError struct {
 	Key     Key
 	Version int16
@@ -90,7 +91,8 @@ func (e *UnsupportedError) Error() string {
 	return fmt.Sprintf("%s v%d is not served, versions %d to %d are", a.name, e.Version, a.lowest(), a.max)
 }
 
-// TooOld tells whether Kafka served the version once: clients from before Kafka 2.1 send it (KIP-896), and those that were told the broker is so old.
+// TooOld reports whether Kafka has removed the version (KIP-896). Such requests come from clients
+// older than Kafka 2.1, or from clients that are configured for a broker of that age.
 func (e *UnsupportedError) TooOld() bool {
 	a, ok := lookup(e.Key)
 	return ok && e.Version >= 0 && e.Version < a.lowest()

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// requestHeader writes a header as a client does.
+// requestHeader encodes a header as a client does.
 func requestHeader(k Key, version int16, correlationID int32, clientID string) []byte {
 	h := appendInt16(nil, int16(k))
 	h = appendInt16(h, version)
@@ -59,7 +59,8 @@ func TestHeaders(t *testing.T) {
 	}
 }
 
-// What can't be served is refused whether its client id can be read or not; who sent it is told where it can.
+// An unsupported request gets an UnsupportedError even if its client ID is unreadable. A readable
+// client ID is still stored in the header.
 func TestUnservedRequestsHaveAClient(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

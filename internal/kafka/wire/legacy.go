@@ -6,7 +6,7 @@ package wire
 // Legacy reports whether Kafka 4.0 removed this request version and this package can decode it.
 func Legacy(k Key, version int16) bool {
 	a, ok := lookup(k)
-	// The APIs from ShareGroupHeartbeat on are newer; their versions 0 were previews.
+	// The APIs from ShareGroupHeartbeat on are newer. Any version that they dropped was a preview.
 	return ok && k < ShareGroupHeartbeat && version >= 0 && version < a.lowest() && !OldMessageFormat(k, version)
 }
 

@@ -12,7 +12,7 @@ const (
 	temporaryLeaveEpoch = -2
 )
 
-// Member has the IDs by which a request names a member.
+// Member holds the IDs by which a request names a member.
 type Member struct {
 	ID       string
 	Instance *string // nil for a dynamic member
@@ -43,9 +43,9 @@ func JoinOf(req kmsg.Request) (_ Member, ok bool) {
 	return Member{}, false
 }
 
-// IdentifiesConsumer reports whether a request shows that its sender uses a group to share partitions.
-// Classic groups have other uses, such as Kafka Connect's, and only JoinGroup names the use. In the
-// other protocols, any heartbeat shows it.
+// IdentifiesConsumer reports whether a request shows that its sender uses a group to share
+// partitions. Classic groups have other purposes too, as in Kafka Connect, and only JoinGroup names
+// the purpose. In the other protocols, any heartbeat identifies a consumer.
 func IdentifiesConsumer(req kmsg.Request) bool {
 	if join, ok := req.(*kmsg.JoinGroupRequest); ok {
 		return join.ProtocolType == "consumer"
@@ -54,14 +54,16 @@ func IdentifiesConsumer(req kmsg.Request) bool {
 	return ok
 }
 
-// Leave describes a request to leave a group. If it is neither Final nor Temporary, its epoch is invalid.
+// Leave describes a request to leave a group. If it is neither Final nor Temporary, its epoch is
+// invalid.
 type Leave struct {
 	Member         // zero for a LeaveGroup that names none or several
 	Final     bool // the member gives up its partitions
 	Temporary bool // a static member keeps its partitions until it returns or expires
 }
 
-// LeaveOf describes a LeaveGroup, or a heartbeat with a negative epoch. ok is false for any other request.
+// LeaveOf describes a LeaveGroup request, or a heartbeat with a negative epoch. ok is false for any
+// other request.
 func LeaveOf(req kmsg.Request) (_ Leave, ok bool) {
 	if req, ok := req.(*kmsg.LeaveGroupRequest); ok {
 		leave := Leave{Final: true}

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// AppendResponse appends the frame of a response: size, header and body. The key and version are
-// resp's own. If resp cannot be encoded, it returns dst unchanged and an error.
+// AppendResponse appends the frame of a response: size, header and body. It takes the key and
+// version from resp. If resp cannot be encoded, it returns dst unchanged and an error.
 func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) ([]byte, error) {
 	start := len(dst)
 	out := append(dst, 0, 0, 0, 0)
@@ -28,9 +28,8 @@ func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) ([]byte
 	return out, nil
 }
 
-// appendResponseHeader appends header v0, or v1 for flexible versions.
-// ApiVersions keeps v0, so that a client can read the answer to a version the
-// broker doesn't know.
+// appendResponseHeader appends header v0, or v1 for flexible versions. ApiVersions always uses v0,
+// so that a client can read the response to a version that the broker does not know.
 func appendResponseHeader(dst []byte, correlationID int32, k Key, version int16) []byte {
 	dst = binary.BigEndian.AppendUint32(dst, uint32(correlationID))
 	if Flexible(k, version) && k != ApiVersions {

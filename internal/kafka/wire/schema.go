@@ -8,16 +8,17 @@ import (
 	"sync"
 )
 
-// requestSchemas has the body of every served request, one field a line:
+// requestSchemas describes the body of every served request, with one field per line:
 //
 //	Name type [versions] [?versions] [#tag]
 //
-// Types are i8, i16, u16, i32, i64, f64, bool, uuid, str, bytes, "[]" and a type
-// for an array, "[]" alone for an array of the structure indented below, "{}" for
-// a structure. Versions are from-to or from+; without them the field is in all.
-// "?" says that the field may be null, from which version on if not always.
-// "#" makes it a tagged field. From the flexible version on, every structure ends
-// with a tag section.
+// The primitive types are i8, i16, u16, i32, i64, f64, bool, uuid, str and bytes. The prefix "[]"
+// makes an array of such a type. "{}" is a struct, and "[]" alone is an array of structs. A
+// struct's fields are indented below it.
+//
+// Versions have the form from-to or from+. A field without versions exists in all versions. "?"
+// marks a nullable field, and versions after it limit when the field can be null. "#" marks a
+// tagged field. In flexible versions, every struct ends with a tag section.
 //
 //go:embed requests.txt
 var requestSchemas string
@@ -25,14 +26,14 @@ var requestSchemas string
 type fieldType uint8
 
 const (
-	fixedField  fieldType = iota // size bytes
-	stringField                  // int16 or compact length
-	bytesField                   // int32 or compact length
+	fixedField  fieldType = iota // has field.size bytes
+	stringField                  // has an int16 or compact length prefix
+	bytesField                   // has an int32 or compact length prefix
 	arrayField
 	structField
 )
 
-// versions is an inclusive range; to is -1 where nothing is in it.
+// versions is an inclusive range. In an empty range, to is -1.
 type versions struct{ from, to int16 }
 
 func (v versions) has(version int16) bool { return v.from <= version && version <= v.to }
@@ -46,15 +47,15 @@ var (
 type field struct {
 	name     string
 	kind     fieldType
-	size     int // of a fixedField
+	size     int // fixedField: the size in bytes
 	versions versions
 	nullable versions
-	tag      int     // -1: not tagged
-	elem     *field  // arrayField: what it is made of
-	fields   []field // structField
+	tag      int     // -1 if the field is not tagged
+	elem     *field  // arrayField: the element type
+	fields   []field // structField: the fields
 }
 
-// goSize is about what kmsg's Go value of this field takes, without what it points to.
+// goSize estimates the size of the field in kmsg's struct, without the memory that it points to.
 func (f *field) goSize() int {
 	nullable := f.nullable != noVersions
 	switch f.kind {
@@ -85,7 +86,7 @@ var fixedSizes = map[string]int{"i8": 1, "bool": 1, "i16": 2, "u16": 2, "i32": 4
 var schemas = sync.OnceValue(func() map[Key]*field { return parseSchemas(requestSchemas) })
 
 func parseSchemas(text string) map[Key]*field {
-	text = strings.ReplaceAll(text, "\r\n", "\n") // a copy of the source may have Windows line ends
+	text = strings.ReplaceAll(text, "\r\n", "\n") // a checkout may have Windows line endings
 	all := make(map[Key]*field)
 	for _, block := range strings.Split(strings.TrimSpace(text), "\n\n") {
 		lines := strings.Split(block, "\n")
@@ -103,7 +104,8 @@ func parseSchemas(text string) map[Key]*field {
 	return all
 }
 
-// parseFields reads the lines at this depth and deeper into fields and returns the rest.
+// parseFields appends the fields at this depth, with their nested fields, to fields. It returns the
+// remaining lines.
 func parseFields(lines []string, depth int, fields *[]field) []string {
 	for len(lines) > 0 {
 		text := strings.TrimLeft(lines[0], " ")
@@ -124,7 +126,7 @@ func parseFields(lines []string, depth int, fields *[]field) []string {
 	return nil
 }
 
-// parseField reads one line; inner tells that a structure's fields follow.
+// parseField parses one line. inner reports whether the fields of a struct follow.
 func parseField(text string) (f field, inner bool) {
 	words := strings.Fields(text)
 	f = field{name: words[0], versions: allVersions, nullable: noVersions, tag: -1}

@@ -16,7 +16,7 @@ func readJSON(t *testing.T, file string, into any) {
 	require.NoError(t, json.Unmarshal(data, into))
 }
 
-// error-codes.json is a real broker's list.
+// error-codes.json was recorded from Apache Kafka.
 func TestCodesAreKafkas(t *testing.T) {
 	t.Parallel()
 	var want []struct {
@@ -36,7 +36,7 @@ func TestCodesAreKafkas(t *testing.T) {
 	require.Equal(t, "NOT_LEADER_OR_FOLLOWER", NotLeaderOrFollower.String())
 }
 
-// testdata/api-versions.json is a real broker's ApiVersions v4 answer.
+// testdata/api-versions.json is an ApiVersions v4 response recorded from Apache Kafka.
 func TestAPIsAreKafkas(t *testing.T) {
 	t.Parallel()
 	type level struct {
@@ -68,7 +68,7 @@ func TestAPIsAreKafkas(t *testing.T) {
 		lo, hi, ok := Advertised(w.Key)
 		require.True(t, ok)
 		require.Equal(t, [2]int16{w.Min, w.Max}, [2]int16{lo, hi}, w.Name)
-		if w.Name != "AlterPartitionAssignments" { // kmsg's name of AlterPartitionReassignments
+		if w.Name != "AlterPartitionAssignments" { // kmsg's name for AlterPartitionReassignments
 			require.True(t, strings.EqualFold(w.Name, w.Key.String()), w.Name)
 		}
 		byName, ok := KeyNamed(w.Key.String())

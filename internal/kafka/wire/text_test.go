@@ -12,15 +12,15 @@ import (
 
 func TestStringsThatAreNotUTF8AreDecodedAsInJava(t *testing.T) {
 	t.Parallel()
-	odd, text := "a\xed\xa0\x80", "a\uFFFD"
+	invalidUTF8, text := "a\xed\xa0\x80", "a\uFFFD"
 	for _, version := range []int16{3, 5} {
 		req := kmsg.NewPtrTxnOffsetCommitRequest()
 		req.Version = version
-		req.Group, req.TransactionalID, req.MemberID, req.InstanceID = odd, "fine", odd, &odd
+		req.Group, req.TransactionalID, req.MemberID, req.InstanceID = invalidUTF8, "fine", invalidUTF8, &invalidUTF8
 		topic := kmsg.NewTxnOffsetCommitRequestTopic()
-		topic.Topic = odd
+		topic.Topic = invalidUTF8
 		part := kmsg.NewTxnOffsetCommitRequestTopicPartition()
-		part.Metadata = &odd
+		part.Metadata = &invalidUTF8
 		topic.Partitions = append(topic.Partitions, part)
 		req.Topics = append(req.Topics, topic)
 
@@ -31,7 +31,7 @@ func TestStringsThatAreNotUTF8AreDecodedAsInJava(t *testing.T) {
 			[]string{r.Group, r.TransactionalID, r.MemberID, *r.InstanceID, r.Topics[0].Topic, *r.Topics[0].Partitions[0].Metadata})
 	}
 
-	header := kmsg.NewRequestFormatter(kmsg.FormatterClientID(odd)).AppendRequest(nil, kmsg.NewPtrHeartbeatRequest(), 1)
+	header := kmsg.NewRequestFormatter(kmsg.FormatterClientID(invalidUTF8)).AppendRequest(nil, kmsg.NewPtrHeartbeatRequest(), 1)
 	var h Header
 	_, err := h.Parse(header[4:])
 	require.NoError(t, err)
