@@ -23,7 +23,7 @@ func TestOffsetKeyAndValue(t *testing.T) {
 		got, err := DecodeOffsetValue(b)
 		require.NoError(t, err)
 		require.Equal(t, v, got)
-		var other kmsg.OffsetCommitValue // another reader of the same format
+		var other kmsg.OffsetCommitValue // an independent decoder of the same format
 		require.NoError(t, other.ReadFrom(b))
 		require.Equal(t, v.Offset, other.Offset)
 		require.Equal(t, v.TopicID, other.TopicID)
@@ -31,7 +31,7 @@ func TestOffsetKeyAndValue(t *testing.T) {
 	}
 }
 
-// Older versions are only read: a log may come from an older broker.
+// Older versions must be readable, because a log may come from an older broker.
 func TestOlderVersionsAreRead(t *testing.T) {
 	t.Parallel()
 	for version := int16(0); version <= 4; version++ {

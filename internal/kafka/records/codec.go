@@ -7,7 +7,7 @@ import (
 	"math"
 )
 
-// Types of the records of offsets and of classic groups, the first field of every key. consumer.go has those of consumer groups.
+// Record types for committed offsets and classic groups. The type is the first field of every key.
 const (
 	TypeOffsetCommitLegacy int16 = 0
 	TypeOffsetCommit       int16 = 1
@@ -16,22 +16,23 @@ const (
 
 var errShort = errors.New("records: the input ends within a field")
 
-// KeyType is the record type of a key.
+// KeyType returns the record type of a key.
 func KeyType(key []byte) (int16, error) {
 	r := reader{b: key}
 	t := r.int16()
 	return t, r.err
 }
 
-// reader reads fields one after the other. After the first error everything reads as zero, and no length is believed
-// before the bytes are there.
+// reader decodes consecutive fields. After the first error, every read returns a zero value. It
+// checks each length against the remaining input before it allocates.
 type reader struct {
 	b        []byte
-	flexible bool // lengths are unsigned varints, one more than the value (KIP-482)
+	flexible bool // each length is an unsigned varint of the length plus one (KIP-482)
 	err      error
 }
 
-// key starts reading a key and checks its type.
+// key returns a reader for a key's fields. The reader has an error unless the key has one of the
+// given types.
 func key(b []byte, types ...int16) reader {
 	r := reader{b: b}
 	got := r.int16()
@@ -44,7 +45,9 @@ func key(b []byte, types ...int16) reader {
 	return r
 }
 
-// value starts reading a value and checks its version. Versions from flexible on have the flexible encoding.
+// value returns a reader for a value's fields, and the value's version. The reader has an error
+// unless the version is from 0 to highest. flexible is the first version with the flexible
+// encoding.
 func value(b []byte, of string, highest, flexible int16) (r reader, version int16) {
 	r = reader{b: b}
 	version = r.int16()
@@ -119,7 +122,7 @@ func (r *reader) uvarint() int64 {
 	return int64(v)
 }
 
-// nullableString reads a string; nil is null.
+// nullableString reads a string. It returns nil for null.
 func (r *reader) nullableString() *string {
 	var n int
 	if r.flexible {
@@ -137,7 +140,7 @@ func (r *reader) nullableString() *string {
 	return &s
 }
 
-// string reads a string that is never null in Kafka; null reads as "".
+// string reads a non-nullable string. It returns "" for null.
 func (r *reader) string() string {
 	if s := r.nullableString(); s != nil {
 		return *s
@@ -145,7 +148,7 @@ func (r *reader) string() string {
 	return ""
 }
 
-// bytes answers a copy; null reads as nil.
+// bytes reads a byte field and returns a copy. It returns nil for null.
 func (r *reader) bytes() []byte {
 	var n int
 	if r.flexible {
@@ -159,7 +162,8 @@ func (r *reader) bytes() []byte {
 	return append([]byte{}, r.take(n)...)
 }
 
-// count reads the length of an array whose elements take at least size bytes each; null reads as 0.
+// count reads the length of an array whose elements have at least size bytes each. It returns 0 for
+// null.
 func (r *reader) count(size int) int {
 	var n int64
 	if r.flexible {
@@ -193,8 +197,8 @@ func (r *reader) int32s() []int32 {
 	return out
 }
 
-// tags reads the tagged fields at the end of a flexible structure. known is called with a reader of each one's bytes; nil passes over
-// all of them.
+// tags reads the tagged fields at the end of a flexible struct. It calls known with a reader for
+// each field. If known is nil, it skips all fields.
 func (r *reader) tags(known func(tag int64, field *reader)) {
 	for n := r.uvarint(); n > 0 && r.err == nil; n-- {
 		tag := r.uvarint()
@@ -209,13 +213,13 @@ func (r *reader) tags(known func(tag int64, field *reader)) {
 	}
 }
 
-// writer appends fields one after the other.
+// writer appends consecutive fields.
 type writer struct {
 	b        []byte
 	flexible bool // as in reader
 }
 
-// flexibleValue starts a value of version 0 in the flexible encoding, with room for so many bytes.
+// flexibleValue returns a writer for a flexible value of version 0. size is the initial capacity.
 func flexibleValue(size int) writer {
 	w := writer{b: make([]byte, 0, size), flexible: true}
 	w.int16(0)
@@ -249,7 +253,7 @@ func (w *writer) nullableString(s *string) {
 	}
 }
 
-// count writes the length of an array or of bytes.
+// count writes the length of an array or a byte field.
 func (w *writer) count(n int) {
 	if w.flexible {
 		w.uvarint(n + 1)
@@ -279,7 +283,7 @@ func (w *writer) int32s(list []int32) {
 
 func (w *writer) noTags() { w.uvarint(0) }
 
-// tag writes the one tagged field of a structure.
+// tag writes a tag section with exactly one tagged field.
 func (w *writer) tag(tag int, field func(*writer)) {
 	f := writer{flexible: true}
 	field(&f)

@@ -6,30 +6,30 @@ import (
 	"slices"
 )
 
-// Types of the records of consumer groups (KIP-848): the first two bytes of a key. All values have version 0.
+// Record types for consumer groups (KIP-848). All their values have version 0.
 const (
 	TypeConsumerGroup             int16 = 3  // key: group
-	TypeConsumerPartitionMetadata int16 = 4  // key: group; only its tombstone is written today
+	TypeConsumerPartitionMetadata int16 = 4  // key: group; written only as a tombstone
 	TypeConsumerMember            int16 = 5  // key: group, member
 	TypeConsumerTarget            int16 = 6  // key: group
 	TypeConsumerTargetMember      int16 = 7  // key: group, member
 	TypeConsumerCurrentMember     int16 = 8  // key: group, member
-	TypeConsumerRegex             int16 = 16 // key: group, expression
+	TypeConsumerRegex             int16 = 16 // key: group, regex
 )
 
-// ConsumerKey is the key of a record of a consumer group; second is the member or the expression of the types
-// that have one, else it is left out.
+// ConsumerKey returns the key of a consumer group record. second is the member ID or the regular
+// expression. It is ignored for types whose key has neither.
 func ConsumerKey(typ int16, group, second string) []byte {
 	w := writer{b: make([]byte, 0, 6+len(group)+len(second))}
 	w.int16(typ)
-	w.string(inKey(group))
+	w.string(truncateForKey(group))
 	if hasSecond(typ) {
-		w.string(inKey(second))
+		w.string(truncateForKey(second))
 	}
 	return w.b
 }
 
-// DecodeConsumerKey reads a key that ConsumerKey can make.
+// DecodeConsumerKey is the inverse of ConsumerKey.
 func DecodeConsumerKey(key []byte) (typ int16, group, second string, err error) {
 	r := reader{b: key}
 	typ = r.int16()
@@ -59,16 +59,17 @@ func hasSecond(typ int16) bool {
 	return false
 }
 
-// inKey cuts what no key can hold. Only a regular expression can be that long: the other names of a request end at 32767 bytes.
-func inKey(s string) string { return s[:min(len(s), math.MaxInt16)] }
+// truncateForKey truncates s to the 32767 bytes that a string in a key can hold. Only a regular
+// expression can be longer, because requests limit the other names to that size.
+func truncateForKey(s string) string { return s[:min(len(s), math.MaxInt16)] }
 
 // ConsumerGroup is the value of TypeConsumerGroup.
 type ConsumerGroup struct {
 	Epoch        int32
-	MetadataHash int64 // 0: no topics
+	MetadataHash int64 // 0 if the group has no topics
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerGroup) Encode() []byte { return encodeEpoch(v.Epoch, v.MetadataHash) }
 
 // DecodeConsumerGroup reads a value of TypeConsumerGroup.
@@ -77,7 +78,8 @@ func DecodeConsumerGroup(b []byte) (v ConsumerGroup, err error) {
 	return v, err
 }
 
-// encodeEpoch is a value of an epoch, and of a number with tag 0 unless that is 0.
+// encodeEpoch returns a value that holds an epoch, and tagged as tag 0. It omits the tag if tagged
+// is 0.
 func encodeEpoch(epoch int32, tagged int64) []byte {
 	w := flexibleValue(24)
 	w.int32(epoch)
@@ -110,10 +112,10 @@ type ConsumerMember struct {
 	Regex              *string
 	RebalanceTimeoutMs int32
 	Assignor           *string
-	Classic            *ClassicMember // of a member that speaks the classic protocol
+	Classic            *ClassicMember // nil unless the member uses the classic protocol
 }
 
-// ClassicMember is what a consumer group keeps of a member that speaks the classic protocol.
+// ClassicMember is a consumer group's state for a member that uses the classic protocol.
 type ClassicMember struct {
 	SessionTimeoutMs int32
 	Protocols        []ClassicProtocol
@@ -125,7 +127,7 @@ type ClassicProtocol struct {
 	Metadata []byte
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerMember) Encode() []byte {
 	w := flexibleValue(64 + len(v.ClientID) + len(v.ClientHost))
 	w.nullableString(v.InstanceID)
@@ -136,7 +138,7 @@ func (v ConsumerMember) Encode() []byte {
 	w.nullableString(v.Regex)
 	w.int32(v.RebalanceTimeoutMs)
 	w.nullableString(v.Assignor)
-	// Kafka writes this field also where it is null.
+	// Kafka writes this tagged field even if it is null.
 	w.tag(0, func(f *writer) {
 		if v.Classic == nil {
 			f.int8(0)
@@ -184,10 +186,10 @@ func DecodeConsumerMember(b []byte) (v ConsumerMember, err error) {
 // ConsumerTarget is the value of TypeConsumerTarget.
 type ConsumerTarget struct {
 	Epoch     int32
-	Timestamp int64 // when it was computed, in milliseconds; 0: by a conversion
+	Timestamp int64 // Unix milliseconds; 0 if no assignor ran, as in a group conversion
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerTarget) Encode() []byte { return encodeEpoch(v.Epoch, v.Timestamp) }
 
 // DecodeConsumerTarget reads a value of TypeConsumerTarget.
@@ -196,7 +198,8 @@ func DecodeConsumerTarget(b []byte) (v ConsumerTarget, err error) {
 	return v, err
 }
 
-// TopicPartitions are partitions of one topic. Epochs, where the record has them, stand beside Partitions.
+// TopicPartitions lists partitions of one topic. Epochs, if present, has each partition's
+// assignment epoch.
 type TopicPartitions struct {
 	TopicID    [16]byte
 	Partitions []int32
@@ -208,7 +211,7 @@ type ConsumerTargetMember struct {
 	Topics []TopicPartitions
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerTargetMember) Encode() []byte {
 	w := flexibleValue(64)
 	w.topics(v.Topics, false)
@@ -232,7 +235,7 @@ type ConsumerCurrentMember struct {
 	Pending         []TopicPartitions // pending revocation
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerCurrentMember) Encode() []byte {
 	w := flexibleValue(128)
 	w.int32(v.Epoch)
@@ -244,8 +247,9 @@ func (v ConsumerCurrentMember) Encode() []byte {
 	return w.b
 }
 
-// DecodeConsumerCurrentMember reads a value of TypeConsumerCurrentMember. Partitions of a topic that the record doesn't have
-// an assignment epoch for each of get the member's epoch, or 0 where that is a static member's that went away.
+// DecodeConsumerCurrentMember reads a value of TypeConsumerCurrentMember. If a topic lacks exactly
+// one assignment epoch per partition, all its partitions get the member's epoch. They get 0 if that
+// epoch is negative, as it is for a static member that has left.
 func DecodeConsumerCurrentMember(b []byte) (v ConsumerCurrentMember, err error) {
 	r, _ := value(b, "a member's assignment", 0, 0)
 	v.Epoch = r.int32()
@@ -292,14 +296,15 @@ func (r *reader) topics() []TopicPartitions {
 	return out
 }
 
-// ConsumerRegex is the value of TypeConsumerRegex: which topics an expression matched.
+// ConsumerRegex is the value of TypeConsumerRegex. It lists the topics that a regular expression
+// matched.
 type ConsumerRegex struct {
 	Topics    []string
-	Version   int64 // of the metadata it was matched against
-	Timestamp int64 // milliseconds
+	Version   int64 // the version of the metadata that the expression was matched against
+	Timestamp int64 // Unix milliseconds
 }
 
-// Encode is the value's bytes.
+// Encode returns the value's bytes.
 func (v ConsumerRegex) Encode() []byte {
 	w := flexibleValue(64)
 	w.strings(v.Topics)

@@ -8,8 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// consumerGolden are records that an Apache Kafka 4.3.1 wrote: a join, a second member with everything set, the first one told to
-// revoke, a resolved expression, a classic member, a static member that went away, and a leave.
+// consumerGolden holds records that Apache Kafka 4.3.1 wrote. They cover a join, a second member
+// with all fields set, a revocation by the first member, a resolved regular expression, a classic
+// member, a static member's temporary leave, and a final leave.
 var consumerGolden = [][2]string{
 	{"000500016700026d31", "00000000046b676f0b2f3132372e302e302e31040461626304666f6f047a6f6f01000075300001000100"},
 	{"0003000167", "00000000000201000812966ccb7d084312"},
@@ -26,8 +27,8 @@ var consumerGolden = [][2]string{
 	{"000800016700026d31", ""},
 }
 
-// again decodes a value and encodes it anew.
-func again(typ int16, value []byte) ([]byte, error) {
+// reencode decodes a value and encodes it again.
+func reencode(typ int16, value []byte) ([]byte, error) {
 	switch typ {
 	case TypeConsumerGroup:
 		v, err := DecodeConsumerGroup(value)
@@ -63,11 +64,11 @@ func TestConsumerRecordsAreThoseOfKafka(t *testing.T) {
 		}
 		value, err := hex.DecodeString(record[1])
 		require.NoError(t, err)
-		out, err := again(typ, value)
+		out, err := reencode(typ, value)
 		require.NoError(t, err)
 		require.Equal(t, record[1], hex.EncodeToString(out), "type %d", typ)
 		for n := range len(value) {
-			_, err := again(typ, value[:n])
+			_, err := reencode(typ, value[:n])
 			require.Error(t, err, "type %d cut after %d bytes", typ, n)
 		}
 	}
@@ -84,7 +85,7 @@ func TestConsumerRecordsAreRead(t *testing.T) {
 	require.Equal(t, int32(10000), m.Classic.SessionTimeoutMs)
 	require.Equal(t, "range", m.Classic.Protocols[0].Name)
 
-	// Partitions without an assignment epoch each have the member's, which is never below 0.
+	// Without one assignment epoch per partition, all get the member's epoch, but at least 0.
 	for _, c := range []struct {
 		epoch        int32
 		epochs, want []int32
@@ -116,7 +117,7 @@ func TestConsumerRecordsAreRead(t *testing.T) {
 	require.ErrorContains(t, err, "type 2")
 }
 
-// TestConsumerRecordsHostile: broken bytes are an error, never a panic, and no length is believed.
+// Corrupt bytes, including corrupt lengths, may cause an error but never a panic.
 func TestConsumerRecordsHostile(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 1))
@@ -128,7 +129,7 @@ func TestConsumerRecordsHostile(t *testing.T) {
 			value[rng.IntN(len(value))] = byte(rng.IntN(256))
 		}
 		typ, _, _, _ := DecodeConsumerKey(key)
-		_, _ = again(typ, value)
+		_, _ = reencode(typ, value)
 		key[rng.IntN(len(key))] = byte(rng.IntN(256))
 		_, _, _, _ = DecodeConsumerKey(key)
 	}

@@ -3,13 +3,13 @@ package records
 // GroupKey is the key of a classic group, type 2.
 type GroupKey struct{ Group string }
 
-// GroupValue is the value of a classic group: its last synced generation.
+// GroupValue is the value of a classic group. It describes the last generation that was synced.
 type GroupValue struct {
 	ProtocolType string
 	Generation   int32
 	Protocol     *string
 	Leader       *string
-	StateTime    int64 // milliseconds since 1970 of the last change of state; -1: unknown
+	StateTime    int64 // the last state change in Unix milliseconds, or -1 if unknown
 	Members      []GroupMember
 }
 
@@ -19,13 +19,13 @@ type GroupMember struct {
 	InstanceID       *string
 	ClientID         string
 	ClientHost       string
-	RebalanceTimeout int32 // milliseconds; -1: the session timeout
+	RebalanceTimeout int32 // milliseconds; -1 means the session timeout
 	SessionTimeout   int32 // milliseconds
 	Subscription     []byte
 	Assignment       []byte
 }
 
-// Encode is the key's bytes.
+// Encode returns the key's bytes.
 func (k GroupKey) Encode() []byte {
 	var w writer
 	w.int16(TypeGroupMetadata)
@@ -40,7 +40,7 @@ func DecodeGroupKey(b []byte) (GroupKey, error) {
 	return k, r.err
 }
 
-// Encode is the value as Kafka 4.3 writes it, in version 3.
+// Encode returns the value's bytes in version 3, as Kafka 4.3 writes them.
 func (v GroupValue) Encode() []byte {
 	var w writer
 	w.int16(3)
@@ -75,7 +75,7 @@ func DecodeGroupValue(b []byte) (GroupValue, error) {
 	if version >= 2 {
 		v.StateTime = r.int64()
 	}
-	// The smallest member has three short strings or lengths, a timeout and two empty byte arrays.
+	// The smallest member has three empty strings, a timeout and two empty byte fields.
 	minSize := 6
 	if !r.flexible {
 		minSize = 18

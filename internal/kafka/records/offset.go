@@ -1,6 +1,7 @@
 package records
 
-// OffsetKey is the key of a committed offset, type 1 (and 0, which has the same fields).
+// OffsetKey is the key of a committed offset. Its type is 1, or the legacy type 0 with the same
+// fields.
 type OffsetKey struct {
 	Group     string
 	Topic     string
@@ -10,14 +11,14 @@ type OffsetKey struct {
 // OffsetValue is the value of a committed offset.
 type OffsetValue struct {
 	Offset      int64
-	LeaderEpoch int32 // -1: none
+	LeaderEpoch int32 // -1 if there is none
 	Metadata    string
-	Commit      int64    // milliseconds since 1970
-	Expire      int64    // milliseconds since 1970; -1: by retention
-	TopicID     [16]byte // zero: unknown
+	Commit      int64    // Unix milliseconds
+	Expire      int64    // Unix milliseconds, or -1 if the offset retention applies
+	TopicID     [16]byte // zero if unknown
 }
 
-// Encode is the key's bytes.
+// Encode returns the key's bytes.
 func (k OffsetKey) Encode() []byte {
 	w := writer{b: make([]byte, 0, 10+len(k.Group)+len(k.Topic))}
 	w.int16(TypeOffsetCommit)
@@ -34,7 +35,8 @@ func DecodeOffsetKey(b []byte) (OffsetKey, error) {
 	return k, r.err
 }
 
-// Encode is the value as Kafka 4.3 writes it: version 4, or version 1 when it has an expiry, which loses leader epoch and topic id.
+// Encode returns the value's bytes in version 4, as Kafka 4.3 writes them. A value with an expiry
+// time uses version 1, which has no leader epoch or topic ID.
 func (v OffsetValue) Encode() []byte {
 	w := writer{b: make([]byte, 0, 46+len(v.Metadata))}
 	if v.Expire != -1 {
@@ -55,7 +57,8 @@ func (v OffsetValue) Encode() []byte {
 		w.noTags()
 		return w.b
 	}
-	w.uvarint(1) // one tagged field, 0, of 16 bytes; by hand, since tag would allocate for every offset
+	// Write one tagged field: tag 0, with 16 bytes. Calling w.tag would allocate for every offset.
+	w.uvarint(1)
 	w.uvarint(0)
 	w.uvarint(16)
 	w.uuid(v.TopicID)

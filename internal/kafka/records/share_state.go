@@ -27,7 +27,7 @@ func (k ShareStateKey) Encode(typ int16) []byte {
 // DecodeShareStateKey reads the key of a snapshot or an update.
 func DecodeShareStateKey(b []byte) (typ int16, k ShareStateKey, err error) {
 	r := key(b, TypeShareSnapshot, TypeShareUpdate)
-	k = ShareStateKey{r.string(), r.uuid(), r.int32()}
+	k = ShareStateKey{Group: r.string(), TopicID: r.uuid(), Partition: r.int32()}
 	typ, _ = KeyType(b)
 	return typ, k, r.err
 }
@@ -59,15 +59,15 @@ type ShareState struct {
 // Encode returns the value of a snapshot or an update.
 func (v ShareState) Encode(typ int16) []byte {
 	w := flexibleValue(56 + 20*len(v.Batches))
-	w.int32(0)
+	w.int32(0) // SnapshotEpoch
 	if typ == TypeShareSnapshot {
-		w.int32(0)
+		w.int32(0) // StateEpoch
 	}
 	w.int32(v.LeaderEpoch)
 	w.int64(v.Start)
 	if typ == TypeShareSnapshot {
-		w.int64(v.Timestamp) // created
-		w.int64(v.Timestamp) // written
+		w.int64(v.Timestamp) // CreateTimestamp
+		w.int64(v.Timestamp) // WriteTimestamp
 	}
 	writeList(&w, v.Batches, func(b ShareStateBatch) {
 		w.int64(b.First)
@@ -82,16 +82,18 @@ func (v ShareState) Encode(typ int16) []byte {
 // DecodeShareState reads the value of a snapshot or an update.
 func DecodeShareState(typ int16, b []byte) (v ShareState, err error) {
 	r, _ := value(b, "a share-partition", 0, 0)
-	r.int32()
+	r.int32() // SnapshotEpoch
 	if typ == TypeShareSnapshot {
-		r.int32()
+		r.int32() // StateEpoch
 	}
 	v.LeaderEpoch, v.Start = r.int32(), r.int64()
 	if typ == TypeShareSnapshot {
-		r.int64()
-		v.Timestamp = r.int64()
+		r.int64()               // CreateTimestamp
+		v.Timestamp = r.int64() // WriteTimestamp
 	}
-	v.Batches = readList(&r, func() ShareStateBatch { return ShareStateBatch{r.int64(), r.int64(), r.int8(), r.int16()} })
+	v.Batches = readList(&r, func() ShareStateBatch {
+		return ShareStateBatch{First: r.int64(), Last: r.int64(), State: r.int8(), Count: r.int16()}
+	})
 	r.tags(func(tag int64, f *reader) {
 		if tag == 0 {
 			v.Complete = f.int32()
