@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// HashCode is that of a string in Java: over its UTF-16 units.
+// HashCode returns the result of Java's String.hashCode, which hashes the UTF-16 code units of s.
 func HashCode(s string) int32 {
 	var h int32
 	for i := 0; ; i++ {
@@ -24,14 +24,15 @@ func HashCode(s string) int32 {
 	return h
 }
 
-// Bucket is where a hash table of so many buckets, a power of two, keeps a hash code. Java's maps and sets are walked bucket by bucket,
-// and where a broker walks one its answers show that order.
+// Bucket returns the index of a hash code in a Java hash table. buckets must be a power of two.
+// Java iterates over maps and sets in bucket order, and that order is visible in some of Kafka's
+// responses.
 func Bucket(hash int32, buckets int) int {
 	return int((hash ^ int32(uint32(hash)>>16)) & int32(buckets-1))
 }
 
-// MapBuckets is how many buckets a hash map has that n keys were put into one after the other: it doubles with the key that is more than
-// three quarters of them.
+// MapBuckets returns the number of buckets in a HashMap after n keys were inserted one by one. The
+// table doubles when an insertion makes it more than three quarters full.
 func MapBuckets(n int) int {
 	buckets := 16
 	for n*4 > buckets*3 {
@@ -40,7 +41,8 @@ func MapBuckets(n int) int {
 	return buckets
 }
 
-// SetBuckets is how many buckets a hash set has that was made of n keys at once: the smallest power of two that is at least n/0.75 + 1.
+// SetBuckets returns the number of buckets in a HashSet that was constructed from n keys. That is
+// the smallest power of two that is at least n/0.75 + 1, and at least 16.
 func SetBuckets(n int) int {
 	buckets := 16
 	for buckets*3 <= n*4 {
@@ -49,12 +51,13 @@ func SetBuckets(n int) int {
 	return buckets
 }
 
-// MapOrder lists keys, each of which stands there once, as a hash map is walked that they were put into one after the other.
+// MapOrder returns keys in the iteration order of a HashMap into which they were inserted one by
+// one. The keys must be distinct.
 func MapOrder[K any](keys []K, hash func(K) int32) []K {
 	return inBuckets(keys, hash, MapBuckets(len(keys)))
 }
 
-// SizedMapOrder is MapOrder of a map that was created with an initial capacity.
+// SizedMapOrder is like MapOrder for a map that was created with an initial capacity.
 func SizedMapOrder[K any](keys []K, hash func(K) int32, capacity int) []K {
 	buckets := 1
 	for buckets < capacity || len(keys)*4 > buckets*3 {
@@ -63,20 +66,22 @@ func SizedMapOrder[K any](keys []K, hash func(K) int32, capacity int) []K {
 	return inBuckets(keys, hash, buckets)
 }
 
-// ConcurrentMapOrder is MapOrder of a concurrent hash map, which grows one key earlier.
+// ConcurrentMapOrder is like MapOrder for a ConcurrentHashMap, which grows one key earlier.
 func ConcurrentMapOrder[K any](keys []K, hash func(K) int32) []K {
 	return inBuckets(keys, hash, SetBuckets(len(keys)))
 }
 
-// SetOrder is MapOrder of a set that was made of all of them at once, which has room for a bit more from the beginning.
+// SetOrder is like MapOrder for a HashSet that was constructed from all keys at once. Such a set
+// starts with some spare capacity.
 func SetOrder[K any](keys []K, hash func(K) int32) []K {
 	return inBuckets(keys, hash, SetBuckets(len(keys)))
 }
 
-// inBuckets deals keys into their buckets, in time proportional to both: all members of a group are listed so for each of its targets.
+// inBuckets sorts keys stably by bucket, in time linear in the keys and buckets. Speed matters
+// because each target assignment of a group orders all its members this way.
 func inBuckets[K any](keys []K, hash func(K) int32, buckets int) []K {
 	bucket := make([]int32, len(keys))
-	next := make([]int32, buckets+1) // where the next one of a bucket goes
+	next := make([]int32, buckets+1) // each bucket's next index in out
 	for i, key := range keys {
 		bucket[i] = int32(Bucket(hash(key), buckets))
 		next[bucket[i]+1]++

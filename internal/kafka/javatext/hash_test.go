@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
-// The hash codes are those that Java's own String gives.
+// The expected hash codes come from Java's String.hashCode.
 func TestHashCode(t *testing.T) {
 	t.Parallel()
 	for s, want := range map[string]int32{"": 0, "a": 97, "range": 108280125, "polygenelubricants": -2147483648, "\U0001f600": 1772899} {
@@ -27,7 +27,7 @@ func TestBuckets(t *testing.T) {
 	}
 }
 
-// The orders are those in which Java's own HashMap and HashSet give up what was put into them.
+// The expected orders are the iteration orders of Java's HashMap and HashSet.
 func TestMapAndSetOrder(t *testing.T) {
 	t.Parallel()
 	letters := strings.Split("a b c d e f g h i j k l", " ")

@@ -1,5 +1,5 @@
-// Package javatext reproduces the behavior of Java that clients can observe in a broker: how it
-// reads bytes as text, how it formats doubles, and the order of its hash maps.
+// Package javatext reproduces the Java behavior that clients can observe in a broker: how it
+// decodes bytes as text, how it formats doubles, and the iteration order of its hash maps.
 package javatext
 
 import (
@@ -7,9 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// Of gives a string's bytes as Kafka reads them: whatever is not UTF-8 becomes
-// U+FFFD. As in Java, one replaces the longest start of a character that goes
-// wrong, and a whole surrogate, so that they are not as many as in Go.
+// Of decodes b as Kafka decodes a string, replacing invalid UTF-8 with U+FFFD. As in Java, one
+// U+FFFD replaces the longest valid prefix of a malformed character, or a whole encoded surrogate.
+// Go would replace each of those bytes separately.
 func Of(b []byte) string {
 	if utf8.Valid(b) {
 		return string(b)
@@ -26,13 +26,13 @@ func Of(b []byte) string {
 	return s.String()
 }
 
-// malformed gives how many bytes at the start of b one U+FFFD replaces.
+// malformed returns the number of bytes at the start of b that one U+FFFD replaces.
 func malformed(b []byte) int {
-	size, low, high := 1, byte(0x80), byte(0xbf) // low to high: what may come second
+	size, low, high := 1, byte(0x80), byte(0xbf) // low and high bound the second byte
 	switch c := b[0]; {
 	case c == 0xe0:
 		size, low = 3, 0xa0
-	case c >= 0xe1 && c <= 0xef: // with 0xed and the surrogates
+	case c >= 0xe1 && c <= 0xef: // includes 0xed, which starts the surrogates
 		size = 3
 	case c == 0xf0:
 		size, low = 4, 0x90

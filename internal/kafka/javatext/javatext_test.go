@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The answers of an Apache Kafka 4.3.1 that echoes these as names.
+// The expected strings come from responses in which Apache Kafka 4.3.1 echoed the inputs as names.
 func TestOf(t *testing.T) {
 	const r = "\uFFFD"
 	for in, want := range map[string]string{
