@@ -1,5 +1,5 @@
-// Package memnet is a network inside the process: listeners and connections without sockets. Its waits are on channels, never on a
-// lock, so that all of it can live in a testing/synctest bubble.
+// Package memnet implements an in-process network, with listeners and connections but no sockets.
+// It waits on channels and never on a lock, so it can run inside a testing/synctest bubble.
 package memnet
 
 import (
@@ -14,19 +14,19 @@ import (
 	"time"
 )
 
-// Network is where its listeners are found, by address.
+// Network is a set of listeners that clients can dial by address.
 type Network struct {
 	mu        sync.Mutex
 	listeners map[string]*Listener // by address
 	nextPort  int
 }
 
-// New makes an empty network.
+// New returns an empty network.
 func New() *Network {
 	return &Network{listeners: map[string]*Listener{}, nextPort: 9092}
 }
 
-// Listen opens a listener. Port 0 takes a free one, from 9092 on.
+// Listen opens a listener. Port 0 selects a free port, starting at 9092.
 func (n *Network) Listen(addr string) (net.Listener, error) {
 	host, given, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -126,7 +126,7 @@ func (l *Listener) Close() error {
 
 func (l *Listener) Addr() net.Addr { return l.addr }
 
-// Conn is one end of a connection: it reads from one pipe and writes to the other.
+// Conn is one end of a connection. It reads from one pipe and writes to the other.
 type Conn struct {
 	in, out       *pipe
 	local, remote address
@@ -141,14 +141,14 @@ func Pipe() (*Conn, *Conn) {
 func (c *Conn) Read(b []byte) (int, error)  { return c.in.read(b) }
 func (c *Conn) Write(b []byte) (int, error) { return c.out.write(b) }
 
-// Close ends both directions. What was written before can still be read by the other end.
+// Close closes both directions. The peer can still read the bytes that were already written.
 func (c *Conn) Close() error {
 	c.out.closeWrite()
 	c.in.closeRead()
 	return nil
 }
 
-// Ended tells whether the other end has closed the connection, and nothing that it sent is left to read.
+// Ended reports whether the peer has closed the connection and all its bytes have been read.
 func (c *Conn) Ended() bool {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
@@ -185,5 +185,5 @@ func (c *Conn) RemoteAddr() net.Addr { return c.remote }
 func (c *Conn) SetDeadline(t time.Time) error {
 	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
 }
-func (c *Conn) SetReadDeadline(t time.Time) error  { return c.in.setDeadline(&c.in.readBy, t) }
-func (c *Conn) SetWriteDeadline(t time.Time) error { return c.out.setDeadline(&c.out.writeBy, t) }
+func (c *Conn) SetReadDeadline(t time.Time) error  { return c.in.setDeadline(&c.in.readDeadline, t) }
+func (c *Conn) SetWriteDeadline(t time.Time) error { return c.out.setDeadline(&c.out.writeDeadline, t) }

@@ -35,7 +35,7 @@ func pair(t *testing.T) (client, server net.Conn) {
 
 func TestConnCarriesWhatIsWritten(t *testing.T) {
 	client, server := pair(t)
-	sent := bytes.Repeat([]byte("fakekafka!"), 200_000) // many times the buffer
+	sent := bytes.Repeat([]byte("fakekafka!"), 200_000) // many times PipeBuffer
 	var g errgroup.Group
 	g.Go(func() error {
 		_, err := client.Write(sent)
@@ -73,13 +73,13 @@ func TestConnDeadlines(t *testing.T) {
 		require.True(t, timeout.Timeout())
 		require.Equal(t, time.Minute, time.Since(began))
 
-		// A full buffer makes a writer wait.
+		// A full buffer blocks the writer.
 		require.NoError(t, client.SetWriteDeadline(time.Now().Add(time.Second)))
 		n, err := client.Write(make([]byte, memnet.PipeBuffer+1))
 		require.ErrorAs(t, err, &timeout)
 		require.Equal(t, memnet.PipeBuffer, n)
 
-		// A deadline taken back wakes who waits for the old one, and data ends the wait.
+		// Clearing the deadline also affects a blocked Read, which then waits until data arrives.
 		require.NoError(t, server.SetReadDeadline(time.Time{}))
 		require.NoError(t, client.SetReadDeadline(time.Now().Add(time.Hour)))
 		time.AfterFunc(time.Second, func() { client.SetReadDeadline(time.Time{}) })
@@ -110,6 +110,6 @@ func TestAddresses(t *testing.T) {
 	require.NoError(t, err, "a closed listener's address is free")
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	_, err = n.DialContext(ctx, l.Addr().String()) // nobody accepts
+	_, err = n.DialContext(ctx, l.Addr().String()) // nothing calls Accept
 	require.ErrorIs(t, err, context.Canceled)
 }

@@ -9,32 +9,33 @@ import (
 	"time"
 )
 
-// PipeBuffer is how much a direction of a connection takes, in bytes, before a writer waits, as a socket's buffers do.
+// PipeBuffer is the number of bytes that each direction of a connection buffers. As on a socket, a
+// write blocks while the buffer is full.
 const PipeBuffer = 256 << 10
 
 // pipe is one direction of a connection.
 type pipe struct {
-	mu      sync.Mutex
-	buf     []byte        // written, not yet read: buf[at:]
-	at      int           //
-	changed chan struct{} // closed at the next change; nil while nobody waits
-	readBy  time.Time     // deadlines, zero: none
-	writeBy time.Time
-	eof     bool // the writing end is closed
-	reset   bool // the reading end is closed
+	mu            sync.Mutex
+	buf           []byte // buf[at:] holds the unread bytes
+	at            int
+	changed       chan struct{} // closed at the next change; nil if no goroutine is waiting
+	readDeadline  time.Time     // a zero deadline means none
+	writeDeadline time.Time
+	eof           bool // the writing end is closed
+	reset         bool // the reading end is closed
 }
 
 func newPipe() *pipe { return &pipe{} }
 
-// change wakes who waits. With p.mu held.
-func (p *pipe) change() {
+// notify wakes all waiting goroutines. The caller must hold p.mu.
+func (p *pipe) notify() {
 	if p.changed != nil {
 		close(p.changed)
 		p.changed = nil
 	}
 }
 
-// wait gives up the lock until something changes or the deadline passes.
+// wait releases p.mu until the pipe changes or the deadline passes.
 func (p *pipe) wait(deadline time.Time) {
 	if p.changed == nil {
 		p.changed = make(chan struct{})
@@ -56,20 +57,20 @@ func (p *pipe) wait(deadline time.Time) {
 
 func passed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now().Before(deadline) }
 
-// waitFor blocks until n bytes can be read. With p.mu held.
+// waitFor blocks until n bytes can be read. The caller must hold p.mu.
 func (p *pipe) waitFor(n int) error {
 	for {
 		switch {
 		case p.reset:
 			return net.ErrClosed
-		case passed(p.readBy):
+		case passed(p.readDeadline):
 			return os.ErrDeadlineExceeded
 		case len(p.buf)-p.at >= n:
 			return nil
 		case p.eof:
 			return io.EOF
 		}
-		p.wait(p.readBy)
+		p.wait(p.readDeadline)
 	}
 }
 
@@ -86,7 +87,7 @@ func (p *pipe) read(b []byte) (int, error) {
 			p.buf = nil
 		}
 	}
-	p.change()
+	p.notify()
 	return n, nil
 }
 
@@ -98,8 +99,9 @@ func (p *pipe) write(b []byte) (written int, err error) {
 		case p.eof:
 			return written, net.ErrClosed
 		case p.reset:
-			return written, os.NewSyscallError("write", syscall.EPIPE) // as on a socket, which clients retry
-		case passed(p.writeBy):
+			// Clients retry a write that fails with a socket's error.
+			return written, os.NewSyscallError("write", syscall.EPIPE)
+		case passed(p.writeDeadline):
 			return written, os.ErrDeadlineExceeded
 		case len(b) == 0:
 			return written, nil
@@ -113,31 +115,31 @@ func (p *pipe) write(b []byte) (written int, err error) {
 			p.buf = append(p.buf, b[:n]...)
 			b = b[n:]
 			written += n
-			p.change()
+			p.notify()
 			continue
 		}
-		p.wait(p.writeBy)
+		p.wait(p.writeDeadline)
 	}
 }
 
 func (p *pipe) closeWrite() {
 	p.mu.Lock()
 	p.eof = true
-	p.change()
+	p.notify()
 	p.mu.Unlock()
 }
 
 func (p *pipe) closeRead() {
 	p.mu.Lock()
 	p.reset, p.buf, p.at = true, nil, 0
-	p.change()
+	p.notify()
 	p.mu.Unlock()
 }
 
 func (p *pipe) setDeadline(which *time.Time, t time.Time) error {
 	p.mu.Lock()
 	*which = t
-	p.change()
+	p.notify()
 	p.mu.Unlock()
 	return nil
 }
