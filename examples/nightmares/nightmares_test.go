@@ -15,7 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// journal is what workers did, in order: "worker-1 processed a".
+// journal records the workers' actions in order, such as "worker-1 processed a".
 type journal struct {
 	mu    sync.Mutex
 	lines []string
@@ -57,7 +57,7 @@ func setup(t *testing.T, partitions int, opts ...fakekafka.Option) (*fakekafka.C
 	return k, k.Group("billing"), &journal{more: make(chan struct{}, 1)}
 }
 
-// start runs a worker until the end of the test, or until stop.
+// start runs a worker until stop is called or the test ends.
 func start(t *testing.T, k *fakekafka.Cluster, j *journal, name string, opts ...kgo.Opt) (stop func()) {
 	t.Helper()
 	w, err := New(k.Bootstrap(), name,
@@ -80,13 +80,15 @@ func start(t *testing.T, k *fakekafka.Cluster, j *journal, name string, opts ...
 	return stop
 }
 
-// eachProtocol runs a story in the classic protocol and in that of KIP-848.
+// eachProtocol runs a scenario under the classic protocol and under the consumer protocol
+// (KIP-848).
 func eachProtocol(t *testing.T, story func(t *testing.T, opts ...kgo.Opt)) {
 	t.Run("classic", func(t *testing.T) { story(t) })
 	t.Run("consumer", func(t *testing.T) { story(t, kgo.ServerSideBalancer(), kgo.Balancers(kgo.StickyBalancer())) })
 }
 
-// A worker's commit is on its way when its partition goes to another worker. It must not undo what that one has committed.
+// A worker's commit is in flight when its partition moves to another worker. The late commit must
+// not overwrite the new owner's offset.
 func TestCommitAfterRevoke(t *testing.T) { eachProtocol(t, commitAfterRevoke) }
 
 func commitAfterRevoke(t *testing.T, opts ...kgo.Opt) {
@@ -96,13 +98,13 @@ func commitAfterRevoke(t *testing.T, opts ...kgo.Opt) {
 
 	commit := g.Hold(fakekafka.Commit)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a")))
-	commit.Await(t) // worker-1 has processed a; its commit is sent and not handled
+	commit.Await(t) // worker-1 has processed a, and the broker is holding its commit
 	require.NoError(t, g.Member("worker-1").Pause(), "or it would join again at once")
 	require.NoError(t, g.Member("worker-1").Evict())
 
 	start(t, k, j, "worker-2", opts...)
 	g.AwaitOwner(t, "orders", 0, "worker-2")
-	j.await(t, "worker-2 processed a") // nobody had committed it
+	j.await(t, "worker-2 processed a") // a was never committed
 	commit.Release()
 	g.AwaitCommitted(t, "orders", 0, 1)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("b")))
@@ -113,7 +115,8 @@ func commitAfterRevoke(t *testing.T, opts ...kgo.Opt) {
 	g.RequireCommitted(t, "orders", 0, 2)
 }
 
-// A worker hangs (a long garbage collection, a suspended machine), is declared dead, and goes on as if nothing had happened.
+// A worker hangs, as in a long garbage collection or on a suspended machine. Its session expires,
+// and it then resumes without knowing that.
 func TestZombieAfterPause(t *testing.T) { eachProtocol(t, zombieAfterPause) }
 
 func zombieAfterPause(t *testing.T, opts ...kgo.Opt) {
@@ -140,7 +143,7 @@ func zombieAfterPause(t *testing.T, opts ...kgo.Opt) {
 	g.RequireNoDoubleOwner(t)
 }
 
-// A third worker comes while the second one is still being let in: one rebalance in the middle of another.
+// A third worker joins during the rebalance for the second, so one rebalance interrupts another.
 func TestDoubleRebalance(t *testing.T) {
 	k, g, j := setup(t, 6)
 	start(t, k, j, "worker-1")
@@ -148,9 +151,9 @@ func TestDoubleRebalance(t *testing.T) {
 
 	sync := g.Hold(fakekafka.Sync)
 	start(t, k, j, "worker-2")
-	sync.Await(t) // both have joined; the leader's assignment is not handed out
+	sync.Await(t) // both have joined, but have not received the leader's assignment
 	start(t, k, j, "worker-3")
-	require.NoError(t, g.Rebalance()) // the next round begins before the first has ended
+	require.NoError(t, g.Rebalance()) // start the next rebalance before this one has ended
 	sync.Release()
 
 	g.AwaitStable(t, 3)
@@ -158,7 +161,8 @@ func TestDoubleRebalance(t *testing.T) {
 	g.RequireNoDoubleOwner(t)
 }
 
-// A worker dies after it has processed a record and before its commit: the record is processed again.
+// A worker crashes after it has processed a record but before it has committed the offset. Another
+// worker processes the record again.
 func TestCrashBetweenProcessAndCommit(t *testing.T) { eachProtocol(t, crashBetweenProcessAndCommit) }
 
 func crashBetweenProcessAndCommit(t *testing.T, opts ...kgo.Opt) {
@@ -168,7 +172,7 @@ func crashBetweenProcessAndCommit(t *testing.T, opts ...kgo.Opt) {
 	crash := k.On(fakekafka.OffsetCommit).From("worker-1").Hold()
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a")))
 	crash.Await(t)
-	require.NoError(t, g.Member("worker-1").Pause()) // nothing of it gets through any more
+	require.NoError(t, g.Member("worker-1").Pause()) // none of its requests get through now
 	k.DropConnections("worker-1")
 	crash.Release()
 
@@ -180,7 +184,8 @@ func crashBetweenProcessAndCommit(t *testing.T, opts ...kgo.Opt) {
 	require.NoError(t, g.Member("worker-1").Resume())
 }
 
-// The leader of a classic group has to hand out the assignment, and dies before it does. The others must not wait for it for ever.
+// The leader of a classic group dies before it sends the assignment. The other members must not
+// wait for it forever.
 func TestLeaderDiesBeforeSync(t *testing.T) {
 	k, g, j := setup(t, 6)
 	g.ExpectMembers(2)
@@ -192,7 +197,7 @@ func TestLeaderDiesBeforeSync(t *testing.T) {
 	other := map[string]string{"worker-1": "worker-2", "worker-2": "worker-1"}[leader]
 	require.NoError(t, g.Member(leader).Pause())
 	sync.Release()
-	require.NoError(t, k.FastForward(46*time.Second)) // its session ends; its assignment never came
+	require.NoError(t, k.FastForward(46*time.Second)) // the leader's session expires
 
 	g.AwaitAssignment(t, fakekafka.Assignment{other: {"orders": {0, 1, 2, 3, 4, 5}}})
 	require.NoError(t, g.Member(leader).Resume())

@@ -1,4 +1,5 @@
-// Package nightmares has a worker as many write it, and tests of what goes wrong with workers in production: each replayed on purpose.
+// Package nightmares contains a typical worker, and tests that reproduce common production
+// incidents with it.
 package nightmares
 
 import (
@@ -8,7 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Worker processes the orders of one group member: a record is processed, then its offset is committed.
+// Worker is a group member that processes orders. It commits each record's offset after it has
+// processed the record.
 type Worker struct {
 	client  *kgo.Client
 	process func(*kgo.Record)
@@ -16,7 +18,7 @@ type Worker struct {
 	failed func(error)
 }
 
-// New makes a worker; Run makes it work.
+// New returns a worker. Call Run to start processing.
 func New(bootstrap, clientID string, process func(*kgo.Record), failed func(error), opts ...kgo.Opt) (*Worker, error) {
 	client, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(bootstrap), kgo.ClientID(clientID),
@@ -28,14 +30,15 @@ func New(bootstrap, clientID string, process func(*kgo.Record), failed func(erro
 	return &Worker{client, process, failed}, nil
 }
 
-// Run works until the context ends or the worker is closed.
+// Run processes records until ctx ends or the worker is closed.
 func (w *Worker) Run(ctx context.Context) error {
 	for {
 		fetches := w.client.PollFetches(ctx)
 		if ctx.Err() != nil || fetches.IsClientClosed() {
 			return nil
 		}
-		var session *kgo.ErrGroupSession // thrown out, or not let in: the client joins again by itself
+		// The client rejoins by itself after it is removed from the group or fails to join.
+		var session *kgo.ErrGroupSession
 		if err := fetches.Err(); err != nil && !errors.As(err, &session) {
 			return err
 		}
