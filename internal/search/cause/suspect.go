@@ -22,8 +22,12 @@ func (x comparison) blameEarly(w work, last *commit) (_ *commit, offsets string)
 	return x.blame(w, last, func(c *commit) bool { return x.behind(w, c, c.begin) > 0 })
 }
 
-// origin returns the commit at which the work fell behind for good, or nil. It can clear a commit
-// before last only if the application alternates between its effects and its commits.
+// origin returns the commit after which the work's effects never caught up with the committed
+// input. That is the first commit before last whose round lost an effect, or last if no earlier
+// round did.
+//
+// It returns nil if the evidence is ambiguous, or if a retry made up for the loss. It can rule out
+// a commit before last only if the application alternates between effects and commits.
 func (x comparison) origin(w work, last *commit) (found *commit) {
 	commits, rounds := w.commits(x.run), w.rounds(x.run)
 	shift, alternates := w.alternates(x.clean)
