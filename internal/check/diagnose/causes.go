@@ -36,6 +36,13 @@ type Cause struct {
 // Of returns a cause of this rank. Failures omit a cause without lines.
 func (r Rank) Of(noun string, lines ...string) Cause { return Cause{r, lines, noun, len(lines)} }
 
+// addPrefix puts prefix before each of the cause's lines.
+func (c *Cause) addPrefix(prefix string) {
+	for i, line := range c.lines {
+		c.lines[i] = prefix + line
+	}
+}
+
 // AnyCertain reports whether one of the causes is certain, so that a guess would only distract.
 func AnyCertain(causes ...Cause) bool {
 	return slices.ContainsFunc(causes, func(c Cause) bool { return c.rank == Certain && c.total > 0 })

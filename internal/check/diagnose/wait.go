@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Subject is what a failed call was waiting for.
+// Subject is what a failed call was waiting for. It selects the causes that Explain looks for.
 type Subject int
 
 // The subjects.
@@ -27,21 +27,26 @@ const (
 
 // Wait describes a failed wait or assertion.
 type Wait struct {
-	For     Subject
-	Group   string   // "" if it is not about one group
-	Process string   // the full name of the only process that it is about, or ""
-	Topic   string   // for Records
-	Size    int      // the number of members that it needs
-	Named   []string // the members that it needs
-	Hints   []string // the reasons that the call has found itself
-	// RealTimers is the result of faketime.Mark.RealTimers, if the wait has expired on that clock.
-	RealTimers string
+	// These fields say what the call is about.
+	For         Subject
+	Group       string // "" if the call is not about one group
+	Process     string // the full name of the only process that the call is about, or ""
+	Topic       string // for Records and Mismatch
+	AcceptsOnly bool   // for Commits: Group.Only can limit the call to some topics
 
-	Mismatch       bool // Topic has records that the call does not expect
-	Unfinished     bool // it is a wait whose context has ended
-	VirtualTimeout bool // it has expired in a synctest bubble
-	ExactSize      bool // it needs exactly Size members, and admits them in lockstep
-	AcceptsOnly    bool // Group.Only can limit it
+	// These fields say which members the call needs.
+	Size      int      // their number
+	ExactSize bool     // the call needs exactly Size members, and admits them in lockstep
+	Named     []string // their names
+
+	// These fields say what the call has found itself.
+	Hints    []string // reasons for the failure
+	Mismatch bool     // Topic has records that the call does not expect
+
+	// These fields say how the call has ended. VirtualTimeout and RealTimers exclude each other.
+	Unfinished     bool   // the call is a wait whose context has ended
+	VirtualTimeout bool   // the wait has expired in a synctest bubble
+	RealTimers     string // the result of faketime.Mark.RealTimers, if the wait has expired on that clock
 }
 
 // Explain returns the lines of a failed wait's causes, and the state of its instances. It is the only
@@ -54,26 +59,30 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	all := []Cause{hints, Certain.Of("scripted members", c.StoppedMembers...)}
 	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
 	switch {
-	case c.Closed:
+	case c.Closed: // the broker can no longer be inspected
 	case w.For == Nothing:
 		state = c.state(w, nil)
 	case !c.Real:
 		events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
-		all, state = slices.Concat(all, []Cause{registry}, c.brokerCauses(w, events)), c.state(w, events)
+		all = slices.Concat(all, []Cause{registry}, c.brokerCauses(w, events))
+		state = c.state(w, events)
 	case w.AcceptsOnly:
 		all = slices.Concat(all, []Cause{registry}, c.Lag(w.Group).Causes())
 	default:
 		all = append(all, registry)
 	}
+	canInspectBroker := !c.Closed && !c.Real
+	isAboutRecords := w.Mismatch || w.For == Records
 	// A search causes such events itself, and has its own rules to explain a failure.
-	if (w.Mismatch || w.For == Records) && !c.Closed && !c.Real && !c.Searching {
+	if isAboutRecords && canInspectBroker && !c.Searching {
 		all = append(all, c.earlierEvents(w)...)
 	}
 	ends := Ends(c.Processes)
 	if w.VirtualTimeout {
-		all = append(all, virtualTimeout(AnyCertain(ends) || AnyCertain(all...) || state.HasPersistentError()))
+		isExplained := AnyCertain(ends) || AnyCertain(all...) || state.HasPersistentError()
+		all = append(all, virtualTimeout(isExplained))
 	}
-	if w.RealTimers != "" && !c.Closed && !c.Real {
+	if w.RealTimers != "" && canInspectBroker {
 		all = append(all, c.realTimers(w))
 	}
 	first, rest = Lines(ends, all)
@@ -84,7 +93,8 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 func (c Cluster) realTimers(w Wait) Cause {
 	var lines []string
 	for _, name := range c.Broker.Processes.Callers(c.Scope) {
-		lines = append(lines, fmt.Sprintf("process %q has called another system; %s", display.Bounded(name), w.RealTimers))
+		line := fmt.Sprintf("process %q has called another system; %s", display.Bounded(name), w.RealTimers)
+		lines = append(lines, line)
 	}
 	cause := Background.Of("processes", lines...)
 	cause.lines = lines[:min(len(lines), 1)] // the others would repeat the hint
@@ -107,9 +117,11 @@ func (c Cluster) state(w Wait, events []groups.Event) instances.Report {
 }
 
 func virtualTimeout(isExplained bool) Cause {
-	text := "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked"
+	text := "the wait ran in a synctest bubble, so its time was virtual " +
+		"and passed as soon as all goroutines were blocked"
 	if !isExplained {
-		text += "; if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
+		text += "; if the application sleeps or backs off for longer, " +
+			"raise WaitLimit, or the timeout of the context that you passed"
 	}
 	return Background.Of("", text)
 }
@@ -142,7 +154,13 @@ func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 
 // causes returns the group's part of brokerCauses.
 func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
-	all := []Cause{g.malformedSubscriptions(), g.rejectedJoins(w), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
+	all := []Cause{
+		g.malformedSubscriptions(),
+		g.rejectedJoins(w),
+		g.silentMembers(w),
+		g.badSubscriptions(),
+		g.duplicateInstances(),
+	}
 	switch {
 	case w.For != Members:
 		all = append(all, g.unreadInput(w)...)
@@ -151,11 +169,10 @@ func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
 	default:
 		all = append(all, Possible.Of("races", g.Races()...))
 	}
-	if w.Group == "" {
-		for _, cause := range all {
-			for i, line := range cause.lines {
-				cause.lines[i] = "group " + display.Name(g.id) + ": " + line
-			}
+	if w.Group == "" { // the failure names no group, so each line names its own
+		prefix := "group " + display.Name(g.id) + ": "
+		for i := range all {
+			all[i].addPrefix(prefix)
 		}
 		return all
 	}
@@ -173,12 +190,13 @@ func (c Cluster) groupsOf(w Wait, events []groups.Event) (all []groupFacts) {
 		if e.Group == "" || seen[e.Group] || !strings.HasPrefix(e.Group, c.Scope) {
 			continue
 		}
+		seen[e.Group] = true
 		g := c.Group(e.Group).facts(events)
 		isDownstream := len(g.topics) == 1 && g.topics[w.Topic]
 		if !isDownstream && g.isInUse() {
 			all = append(all, g)
 		}
-		if seen[e.Group] = true; len(seen) == textfmt.MaxItems {
+		if len(seen) == textfmt.MaxItems {
 			break
 		}
 	}
