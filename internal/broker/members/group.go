@@ -168,7 +168,7 @@ func (g *Group) Dispatched(wall time.Time, sh Shard, req *Request) {
 	if commit, ok := req.Body.(*kmsg.TxnOffsetCommitRequest); ok {
 		g.NoteSender(commit.MemberID, req.Sender)
 		if r := g.joined[commit.MemberID]; r != nil && r.isPaced() {
-			r.pace.outOfTurn = true // franz-go follows it with an extra heartbeat
+			r.pace.gaps.outOfTurn = true // franz-go follows it with an extra heartbeat
 		}
 		return
 	}
