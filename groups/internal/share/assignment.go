@@ -12,21 +12,37 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// upToDate reports whether nothing has changed since staleCause last found the target complete.
-func (g *group) upToDate() bool {
-	return g.checked == checkpoint{g.Ctx.Metadata.Version(), g.GroupEpoch}
+// currentCheckpoint identifies the group's present state.
+func (g *group) currentCheckpoint() checkpoint {
+	return checkpoint{version: g.Ctx.Metadata.Version(), epoch: g.GroupEpoch}
 }
 
-// staleCause returns why the topics call for a new group epoch, or "".
-func (g *group) staleCause() string {
+// upToDate reports whether nothing has changed since checkTopics last found the target complete.
+func (g *group) upToDate() bool { return g.checked == g.currentCheckpoint() }
+
+// checkTopics returns the result of staleCause. If the target is complete, it updates g.checked, so
+// that later calls need not visit every partition.
+func (g *group) checkTopics() (cause string) {
 	if g.upToDate() {
 		return ""
 	}
+	cause = g.staleCause()
+	if cause == "" && !g.isTargetPending() {
+		g.checked = g.currentCheckpoint()
+	}
+	return cause
+}
+
+// isTargetPending reports whether the target assignment is older than the group epoch.
+func (g *group) isTargetPending() bool { return g.AssignmentEpoch < g.GroupEpoch }
+
+// staleCause returns why the topics call for a new group epoch, or "".
+func (g *group) staleCause() string {
 	topics := g.topics("", nil)
 	if g.hashTopics(topics) != g.metadataHash {
 		return "the subscribed topics changed"
 	}
-	if g.AssignmentEpoch < g.GroupEpoch {
+	if g.isTargetPending() { // the next target will have the new partitions
 		return ""
 	}
 	targeted := map[[16]byte][]int32{}
@@ -37,11 +53,13 @@ func (g *group) staleCause() string {
 	}
 	for _, name := range topics {
 		t, _ := g.Ctx.Metadata.Topic(name)
-		if sorted.Sort(targeted[t.ID]); len(slices.Compact(targeted[t.ID])) < int(t.Partitions) {
+		partitions := targeted[t.ID]
+		sorted.Sort(partitions)
+		partitions = slices.Compact(partitions) // several members may share a partition
+		if len(partitions) < int(t.Partitions) {
 			return "new partitions were initialized"
 		}
 	}
-	g.checked = checkpoint{g.Ctx.Metadata.Version(), g.GroupEpoch}
 	return ""
 }
 
@@ -55,14 +73,16 @@ func (g *group) initialize() *effects.Error {
 	if g.upToDate() {
 		return nil
 	}
-	next, changed := maps.Collect(maps.All(g.initialized)), false
+	next := maps.Collect(maps.All(g.initialized))
+	changed := false
 	for _, name := range g.topics("", nil) {
 		if t, _ := g.Ctx.Metadata.Topic(name); len(next[t.ID].Partitions) < int(t.Partitions) {
 			all := make([]int32, t.Partitions)
 			for i := range all {
 				all[i] = int32(i)
 			}
-			next[t.ID], changed = records.ShareTopic{ID: t.ID, Name: name, Partitions: all}, true
+			next[t.ID] = records.ShareTopic{ID: t.ID, Name: name, Partitions: all}
+			changed = true
 		}
 	}
 	if !changed {
@@ -86,7 +106,8 @@ func (g *group) Assign() *effects.Error {
 		var target records.ConsumerTargetMember
 		for _, name := range sorted.Keys(partitions) {
 			t, _ := g.Ctx.Metadata.Topic(name)
-			target.Topics = append(target.Topics, records.TopicPartitions{TopicID: t.ID, Partitions: partitions[name]})
+			topic := records.TopicPartitions{TopicID: t.ID, Partitions: partitions[name]}
+			target.Topics = append(target.Topics, topic)
 		}
 		if !sameTopicPartitions(target.Topics, members[i].target) {
 			changed = append(changed, g.Record(records.TypeShareTargetMember, members[i].ID, target.Encode()))
@@ -105,9 +126,10 @@ func (g *group) reconcile(m *member) *effects.Error {
 		}
 	}
 	if next.Epoch == m.Epoch {
-		if next.Previous = m.PreviousEpoch; sameTopicPartitions(next.Assigned, m.assigned) {
+		if sameTopicPartitions(next.Assigned, m.assigned) {
 			return nil
 		}
+		next.Previous = m.PreviousEpoch // the epoch does not change, so neither does the previous one
 	}
 	before, after := g.byName(m.assigned), g.byName(next.Assigned)
 	if err := g.Ctx.TryWrite(g.Record(records.TypeShareCurrentMember, m.ID, next.Encode())); err != nil {

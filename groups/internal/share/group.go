@@ -131,7 +131,7 @@ func (g *group) byName(list []records.TopicPartitions) map[string][]int32 {
 }
 
 func (g *group) Snapshot() model.State {
-	state, stale := g.State(g.Listing().State, assignorName), g.staleCause() != ""
+	state, stale := g.State(g.Listing().State, assignorName), g.checkTopics() != ""
 	for _, m := range g.Ordered() {
 		ms := g.MemberState(m)
 		ms.Subscribed, ms.Target, ms.Owned = slices.Clone(m.attributes.Topics), g.byName(m.target), g.byName(m.assigned)

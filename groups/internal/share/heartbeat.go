@@ -114,8 +114,9 @@ func (g *group) update(c model.Client, req *kmsg.ShareGroupHeartbeatRequest) *ef
 	}
 	cause := "a member joined"
 	if known {
-		if cause = "a subscription changed"; slices.Equal(old.Topics, next.Topics) {
-			cause = g.staleCause()
+		cause = "a subscription changed"
+		if slices.Equal(old.Topics, next.Topics) {
+			cause = g.checkTopics()
 		}
 	}
 	if cause != "" {
