@@ -15,18 +15,31 @@ type canceledError struct{ error }
 func (e canceledError) Unwrap() error { return e.error }
 
 // commandContext observes the context that a command has from exec.CommandContext, if any.
+//
+// The test creates the command, and exec.Cmd keeps its context in an unexported field. Without package
+// unsafe, the context can be observed in only two ways. The command calls Cancel when the context ends,
+// but does not pass the reason. Start returns the reason, but can be called only once on a command.
+// A commandContext therefore wraps Cancel, and keeps a copy of the command for a second call of Start.
 type commandContext struct {
 	cmd       *exec.Cmd
-	unstarted exec.Cmd
-	ended     atomic.Bool // it ended while the child was running
+	unstarted exec.Cmd    // a copy of cmd with the same context; only contextErr uses it
+	ended     atomic.Bool // the context ended while the child was running
 }
+
+// invalidVariable is an environment variable that Start rejects, because it contains a NUL.
+const invalidVariable = "invalid=\x00"
 
 // observeContext must be called before the command starts.
 func observeContext(cmd *exec.Cmd) *commandContext {
 	c := &commandContext{cmd: cmd, unstarted: *cmd}
-	c.unstarted.Env = []string{"invalid=\x00"} // it must never start, even if the test calls Cancel itself
+	// The test may call Cancel itself while the context is still live. The copy must not start a
+	// second child then.
+	c.unstarted.Env = []string{invalidVariable}
 	if cancel := cmd.Cancel; cancel != nil {
-		cmd.Cancel = func() error { c.ended.Store(true); return cancel() }
+		cmd.Cancel = func() error {
+			c.ended.Store(true)
+			return cancel()
+		}
 	}
 	return c
 }
@@ -39,8 +52,11 @@ func (c *commandContext) explains(err error) bool {
 	return c.ended.Load() && (bySignal || errors.Is(err, context.Canceled))
 }
 
-// timedOut reports whether the context's deadline has ended the child. A command does not expose its
-// context, but Start returns the error of one that has ended.
+// timedOut reports whether the context's deadline has ended the child. Call it at most once.
 func (c *commandContext) timedOut() bool {
-	return c.ended.Load() && errors.Is(c.unstarted.Start(), context.DeadlineExceeded)
+	return c.ended.Load() && errors.Is(c.contextErr(), context.DeadlineExceeded)
 }
+
+// contextErr returns the error of the context if that has ended, and an unrelated error otherwise.
+// It starts no process: Start checks the context first, and then rejects the environment.
+func (c *commandContext) contextErr() error { return c.unstarted.Start() }
