@@ -65,17 +65,19 @@ func forBroker(n topicNames, edited, original kmsg.Request) kmsg.Request {
 	mapTopics(original, func(_ *string, id *[16]byte) { byID[*id] = true })
 	mapOptionalNames(original, func(name **string, id *[16]byte) { byID[*id] = *name == nil })
 	edited = mapTopics(edited, func(name *string, id *[16]byte) {
-		if *id == [16]byte{} || byID[*id] && *name != "" && *name != n.nameOf(*id) {
+		isAdded := *id == [16]byte{}
+		isRenamed := !isAdded && byID[*id] && *name != "" && *name != n.nameOf(*id)
+		if isAdded || isRenamed {
 			*id = n.idOf(*name)
 		}
 	})
 	// These names reach the broker, which rejects a topic that has both a name and an ID.
 	return mapOptionalNames(edited, func(name **string, id *[16]byte) {
 		switch {
-		case *name == nil || !byID[*id] || *id == [16]byte{}:
-		case **name == n.nameOf(*id):
+		case *name == nil || !byID[*id] || *id == [16]byte{}: // withNames has not added this name
+		case **name == n.nameOf(*id): // the hook has kept the added name
 			*name = nil
-		default:
+		default: // the hook has renamed the topic
 			*id = [16]byte{}
 		}
 	})
@@ -93,57 +95,80 @@ func mapped[T any](list []T, edit func(*T)) []T {
 // mapTopics returns a shallow copy of a message whose version carries topic IDs in place of names,
 // after calling edit on each topic. It returns other messages as they are.
 func mapTopics[M any](msg M, edit func(name *string, id *[16]byte)) M {
-	var out any = msg
-	switch m := out.(type) {
+	switch m := any(msg).(type) {
 	case *kmsg.ProduceRequest:
-		if c := *m; c.Version >= 13 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.ProduceRequestTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 13 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.ProduceRequestTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.ProduceResponse:
-		if c := *m; c.Version >= 13 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.ProduceResponseTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 13 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.ProduceResponseTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.FetchRequest:
-		if c := *m; c.Version >= 13 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.FetchRequestTopic) { edit(&t.Topic, &t.TopicID) }), &c
-			c.ForgottenTopics = mapped(c.ForgottenTopics, func(t *kmsg.FetchRequestForgottenTopic) { edit(&t.Topic, &t.TopicID) })
+		if m.Version >= 13 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.FetchRequestTopic) { edit(&t.Topic, &t.TopicID) })
+			c.ForgottenTopics = mapped(c.ForgottenTopics, func(t *kmsg.FetchRequestForgottenTopic) {
+				edit(&t.Topic, &t.TopicID)
+			})
+			return any(&c).(M)
 		}
 	case *kmsg.FetchResponse:
-		if c := *m; c.Version >= 13 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.FetchResponseTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 13 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.FetchResponseTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.OffsetCommitRequest:
-		if c := *m; c.Version >= 10 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.OffsetCommitRequestTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 10 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.OffsetCommitRequestTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.OffsetCommitResponse:
-		if c := *m; c.Version >= 10 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.OffsetCommitResponseTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 10 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.OffsetCommitResponseTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.TxnOffsetCommitRequest:
-		if c := *m; c.Version >= 6 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 6 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.TxnOffsetCommitResponse:
-		if c := *m; c.Version >= 6 {
-			c.Topics, out = mapped(c.Topics, func(t *kmsg.TxnOffsetCommitResponseTopic) { edit(&t.Topic, &t.TopicID) }), &c
+		if m.Version >= 6 {
+			c := *m
+			c.Topics = mapped(c.Topics, func(t *kmsg.TxnOffsetCommitResponseTopic) { edit(&t.Topic, &t.TopicID) })
+			return any(&c).(M)
 		}
 	case *kmsg.OffsetFetchRequest:
-		if c := *m; c.Version >= 10 {
-			c.Groups, out = mapped(c.Groups, func(g *kmsg.OffsetFetchRequestGroup) {
-				g.Topics = mapped(g.Topics, func(t *kmsg.OffsetFetchRequestGroupTopic) { edit(&t.Topic, &t.TopicID) })
-			}), &c
+		if m.Version >= 10 {
+			c := *m
+			c.Groups = mapped(c.Groups, func(g *kmsg.OffsetFetchRequestGroup) {
+				g.Topics = mapped(g.Topics, func(t *kmsg.OffsetFetchRequestGroupTopic) {
+					edit(&t.Topic, &t.TopicID)
+				})
+			})
+			return any(&c).(M)
 		}
 	case *kmsg.OffsetFetchResponse:
-		if c := *m; c.Version >= 10 {
-			c.Groups, out = mapped(c.Groups, func(g *kmsg.OffsetFetchResponseGroup) {
-				g.Topics = mapped(g.Topics, func(t *kmsg.OffsetFetchResponseGroupTopic) { edit(&t.Topic, &t.TopicID) })
-			}), &c
+		if m.Version >= 10 {
+			c := *m
+			c.Groups = mapped(c.Groups, func(g *kmsg.OffsetFetchResponseGroup) {
+				g.Topics = mapped(g.Topics, func(t *kmsg.OffsetFetchResponseGroupTopic) {
+					edit(&t.Topic, &t.TopicID)
+				})
+			})
+			return any(&c).(M)
 		}
-	default:
-		return msg
 	}
-	return out.(M)
+	return msg
 }
 
 // mapOptionalNames is mapTopics for the requests that carry either a name or an ID.
