@@ -80,7 +80,7 @@ type period struct {
 	at      time.Time
 	fetched bool // this client ID has fetched, in this period or in those just before it
 	removed bool // the coordinator ended the period; the client may not know yet
-	// leftAlone means that the member has left, and that there was no stray fetch until then.
+	// leftAlone means that the member has left, and that there was no unattributed fetch until then.
 	leftAlone bool
 }
 
@@ -131,9 +131,9 @@ func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKi
 		}
 	}
 	if cause != model.EventAssigned && g.Ownership.Owner(tp) != nil {
-		// The member owned the partition before it was created, so its fetches counted as stray.
-		a.maybe.add(Span{0, p.stray.reach})
-		a.maybeReach = p.stray.reach
+		// The member owned the partition before it was created, so its fetches counted as unattributed.
+		a.maybe.add(Span{0, p.unattributed.reach})
+		a.maybeReach = p.unattributed.reach
 	}
 	return a
 }
@@ -195,10 +195,10 @@ func (a *account) setOwner(h *ownership.Holding, cause model.EventKind, log Log)
 	if last := a.last; last != nil && last.client == client {
 		next.fetched = last.fetched
 	}
-	if cause == model.EventLoaded && a.p.stray.client == client {
+	if cause == model.EventLoaded && a.p.unattributed.client == client {
 		// The client of a restored member fetched before the ledger knew its name.
-		a.accept(&a.deliveries, Span{0, a.p.stray.reach})
-		a.reach = max(a.reach, a.p.stray.reach)
+		a.accept(&a.deliveries, Span{0, a.p.unattributed.reach})
+		a.reach = max(a.reach, a.p.unattributed.reach)
 	}
 	a.begin(next, log)
 }
@@ -226,7 +226,7 @@ func (a *account) endPeriod(cause model.EventKind) {
 	case model.EventExpired, model.EventEvicted, model.EventFenced, model.EventReplaced:
 		o.removed = true
 	case model.EventLeft:
-		o.leftAlone = p.stray.at.Before(o.since)
+		o.leftAlone = p.unattributed.at.Before(o.since)
 		a.forgetFormer(o.client)
 		return
 	case model.EventGroupDeleted:
@@ -258,9 +258,9 @@ func (a *account) record(set *spans, all ...Span) {
 	}
 }
 
-// onlyStrays reports whether the latest owner's client ID has not fetched the partition, while a
-// connection that belongs to no group has. A fetch after the owner has left shows nothing.
-func (a *account) onlyStrays() bool {
+// onlyUnattributed reports whether the latest owner's client ID has not fetched the partition,
+// while a connection that belongs to no group has. A fetch after the owner has left shows nothing.
+func (a *account) onlyUnattributed() bool {
 	o := a.last
-	return o != nil && !o.fetched && !o.leftAlone && o.conn != Conn{} && !a.p.stray.at.Before(o.since)
+	return o != nil && !o.fetched && !o.leftAlone && o.conn != Conn{} && !a.p.unattributed.at.Before(o.since)
 }

@@ -130,8 +130,8 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 	}
 	if covers(a.maybeReach) {
 		c.doubt = a.sharedIDText(a.last.client)
-	} else if a.onlyStrays() && covers(a.p.stray.reach) {
-		c.doubt = a.strayText(a.last.client)
+	} else if a.onlyUnattributed() && covers(a.p.unattributed.reach) {
+		c.doubt = a.unattributedText(a.last.client)
 	} else if covers(a.restoredEnd) {
 		c.doubt = "cannot check: " + restartDoubt
 	}

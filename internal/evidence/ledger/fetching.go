@@ -127,8 +127,8 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp, at Ins
 			}
 			return
 		}
-		if a.onlyStrays() {
-			hint = a.strayText(a.owner.client)
+		if a.onlyUnattributed() {
+			hint = a.unattributedText(a.owner.client)
 		}
 		for _, r := range a.readers {
 			// This comes first, so that the instant is no later than the checks below.

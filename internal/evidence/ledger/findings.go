@@ -90,12 +90,13 @@ func (a *account) sharedIDText(client Client) string {
 		"give each consumer its own client.id", a.label(), client.id())
 }
 
-// strayText explains why the partition's latest stray fetch does not count for the given client.
-func (a *account) strayText(client Client) string {
-	if a.p.stray.client == client {
+// unattributedText explains why the partition's latest unattributed fetch does not count for the
+// given client.
+func (a *account) unattributedText(client Client) string {
+	if a.p.unattributed.client == client {
 		return a.sharedIDText(client)
 	}
 	return fmt.Sprintf("cannot attribute the fetches of %s: client %.100q owns it, but client %.100q "+
 		"fetches it; if they are one consumer, use the same client.id to join and to fetch",
-		a.label(), client.id(), a.p.stray.client.id())
+		a.label(), client.id(), a.p.unattributed.client.id())
 }

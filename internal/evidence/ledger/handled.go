@@ -24,23 +24,24 @@ const (
 	maxExcused    = 64 // ranges without a record that are kept for late reports
 )
 
-// reports holds one group's handlings. They outlive their topics, and the group's deletion.
+// reports holds one group's handlerReports. They outlive their topics, and the group's deletion.
 type reports struct {
-	mu        sync.Mutex
-	handlings []*handling
-	unknown   []unknownReport // the first maxRecent partitions
-	folded    folded
+	mu         sync.Mutex
+	partitions []*handlerReports
+	unknown    []unknownReport // the first maxRecent partitions
+	folded     folded
 }
 
 // unknownReport is a report of a partition that did not exist, or of a negative offset.
 type unknownReport struct {
 	tp     TopicPartition
 	offset int64
-	folded bool // the group had a handling of the partition, which has since been folded
+	folded bool // the group had reports of the partition, which have since been folded
 }
 
-// handling is what one group has handled and passed over in one partition. Its lock is taken last.
-type handling struct {
+// handlerReports holds the offsets that one group has handled and passed over in one partition. Its
+// lock is taken last.
+type handlerReports struct {
 	tp        TopicPartition
 	forgotten atomic.Bool // the ledger no longer knows the group, or the topic is deleted
 
@@ -80,35 +81,35 @@ func (l *Ledger) forgetReports(group string) {
 		r := v.(*reports)
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		for _, h := range r.handlings {
+		for _, h := range r.partitions {
 			h.forgotten.Store(true)
 		}
 	}
 }
 
-// handlingOf requires p.mu.
-func (l *Ledger) handlingOf(group string, tp TopicPartition, p *Partition) *handling {
-	if h := p.handlings[group]; h != nil && !h.forgotten.Load() {
+// handlerReportsOf requires p.mu.
+func (l *Ledger) handlerReportsOf(group string, tp TopicPartition, p *Partition) *handlerReports {
+	if h := p.reportsByGroup[group]; h != nil && !h.forgotten.Load() {
 		return h
 	}
-	if p.handlings == nil {
-		p.handlings = map[string]*handling{}
+	if p.reportsByGroup == nil {
+		p.reportsByGroup = map[string]*handlerReports{}
 	}
-	if len(p.handlings) >= p.sweepHandlingsAt {
-		maps.DeleteFunc(p.handlings, func(_ string, h *handling) bool { return h.forgotten.Load() })
-		p.sweepHandlingsAt = 2 * len(p.handlings)
+	if len(p.reportsByGroup) >= p.sweepReportsAt {
+		maps.DeleteFunc(p.reportsByGroup, func(_ string, h *handlerReports) bool { return h.forgotten.Load() })
+		p.sweepReportsAt = 2 * len(p.reportsByGroup)
 	}
-	h, r := &handling{tp: tp}, l.reportsOf(group)
-	p.handlings[group] = h
+	h, r := &handlerReports{tp: tp}, l.reportsOf(group)
+	p.reportsByGroup[group] = h
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.handlings = append(r.handlings, h)
+	r.partitions = append(r.partitions, h)
 	return h
 }
 
-// report calls fn with a group's handling locked, if the log has reached the offset. It reports
+// report calls fn with a group's handlerReports locked, if the log has reached the offset. It reports
 // whether the partition exists.
-func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*handling, Log)) (exists bool) {
+func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*handlerReports, Log)) (exists bool) {
 	l.env.WithPartition(tp, func(p *Partition, log Log) {
 		// An offset beyond the log must not cover the record that gets it later.
 		if exists = true; offset < 0 || offset >= log.Bounds().To {
@@ -116,7 +117,7 @@ func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		h := l.handlingOf(group, tp, p)
+		h := l.handlerReportsOf(group, tp, p)
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		fn(h, log)
@@ -126,7 +127,7 @@ func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*
 
 // MarkHandled records that a handler has finished a record. Any goroutine may call it.
 func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
-	if l.report(group, tp, offset, func(h *handling, log Log) { h.markHandled(offset, log) }) && offset >= 0 {
+	if l.report(group, tp, offset, func(h *handlerReports, log Log) { h.markHandled(offset, log) }) && offset >= 0 {
 		return
 	}
 	r := l.reportsOf(group)
@@ -143,14 +144,14 @@ func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
 func (l *Ledger) Accepted(group, client string, tp TopicPartition, p *Partition, log Log, records []Span) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	l.handlingOf(group, tp, p).pass(records, log, func() lapse {
+	l.handlerReportsOf(group, tp, p).pass(records, log, func() lapse {
 		return lapse{Finding: Finding{At: log.Now(), Client: client, Text: fmt.Sprintf("accepted records of %s-%d", tp.Topic, tp.Partition)}}
 	})
 }
 
 // pass checks offsets that the group is finished with. If some of their records have not been
 // reported, it keeps them in the lapse that describe returns.
-func (h *handling) pass(offsets spans, log Log, describe func() lapse) {
+func (h *handlerReports) pass(offsets spans, log Log, describe func() lapse) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	full, gaps := len(h.lapses) == maxLapses, offsets.minus(h.handled)
@@ -179,21 +180,21 @@ search:
 	}
 }
 
-func (h *handling) limitExcused() {
+func (h *handlerReports) limitExcused() {
 	if extra := len(h.excused) - maxExcused; extra > 0 {
 		h.excusedTo = max(h.excusedTo, h.excused[extra-1].To)
 		h.excused = h.excused[extra:]
 	}
 }
 
-func (h *handling) truncate(end int64) {
+func (h *handlerReports) truncate(end int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	gone := spans{{end, math.MaxInt64}}
 	h.polled, h.handled, h.excused = h.polled.minus(gone), h.handled.minus(gone), h.excused.minus(gone)
 }
 
-func (h *handling) findings() (all []Finding) {
+func (h *handlerReports) findings() (all []Finding) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, l := range h.lapses {
@@ -224,7 +225,7 @@ func (h *handling) findings() (all []Finding) {
 func (g *Group) Unhandled() []Finding {
 	r := g.reports()
 	all := r.folded.lapses.list()
-	for _, h := range r.handlings {
+	for _, h := range r.partitions {
 		all = append(all, h.findings()...)
 	}
 	sortByTime(all)
@@ -239,7 +240,7 @@ func (g *Group) InvalidReports() (texts []string) {
 	for _, u := range r.unknown {
 		_, partitions := g.l.env.Topic(u.tp.Topic)
 		wasRead := u.folded || partitions == 0 && g.Ownership.HasOwned(u.tp.Topic) ||
-			slices.ContainsFunc(r.handlings, func(h *handling) bool { return h.tp == u.tp })
+			slices.ContainsFunc(r.partitions, func(h *handlerReports) bool { return h.tp == u.tp })
 		switch {
 		case u.offset < 0:
 			texts = append(texts, fmt.Sprintf("the negative offset %d of topic %.300q", u.offset, u.tp.Topic))
@@ -254,7 +255,7 @@ func (g *Group) InvalidReports() (texts []string) {
 	return texts
 }
 
-// reports returns a copy of the group's reports, with the handlings in partition order.
+// reports returns a copy of the group's reports, in partition order.
 func (g *Group) reports() *reports {
 	v, ok := g.l.reports.Load(g.id)
 	if !ok {
@@ -263,7 +264,7 @@ func (g *Group) reports() *reports {
 	r := v.(*reports)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c := &reports{handlings: slices.Clone(r.handlings), unknown: slices.Clone(r.unknown), folded: r.folded}
-	sorted.Stable(c.handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
+	c := &reports{partitions: slices.Clone(r.partitions), unknown: slices.Clone(r.unknown), folded: r.folded}
+	sorted.Stable(c.partitions, func(a, b *handlerReports) int { return a.tp.Compare(b.tp) })
 	return c
 }

@@ -66,7 +66,7 @@ func (g *Group) checkHandled(a *account, e *model.Event, log Log) {
 		from, sure, doubt := a.passedFrom()
 		a.passed = min(e.Offset, end)
 		if offsets := (Span{from, a.passed}); !offsets.empty() {
-			g.l.handlingOf(g.id, a.tp, a.p).pass(spans{offsets}, log, func() lapse {
+			g.l.handlerReportsOf(g.id, a.tp, a.p).pass(spans{offsets}, log, func() lapse {
 				text := fmt.Sprintf("committed %s at offset %d", a.label(), e.Offset)
 				return lapse{Finding: Finding{At: e.At, Client: client, Text: text}, doubt: doubt, sure: sure}
 			})
@@ -101,8 +101,8 @@ func (a *account) passedFrom() (from, sure int64, doubt string) {
 		return s.own, s.own, ""
 	case s.lowest != noStart:
 		return s.lowest, s.highest, a.sharedIDText(a.last.client)
-	case a.onlyStrays() && a.p.stray.reach > 0:
-		return a.restoredEnd, noStart, a.strayText(a.last.client)
+	case a.onlyUnattributed() && a.p.unattributed.reach > 0:
+		return a.restoredEnd, noStart, a.unattributedText(a.last.client)
 	case a.last == nil:
 		return a.restoredEnd, noStart, "no member owns the partition; " +
 			a.audience.Pick("set the start position with SetCommitted", "commit an offset as the start position")

@@ -136,7 +136,7 @@ func TestReportsOfDeletedGroupsAreDropped(t *testing.T) {
 		m.handle(0)
 		m.emit(model.EventGroupDeleted, 0)
 	}
-	require.Less(t, len(w.p.handlings), 3*maxDeletedGroups)
+	require.Less(t, len(w.p.reportsByGroup), 3*maxDeletedGroups)
 	_, kept := w.l.reports.Load("0")
 	require.False(t, kept)
 }

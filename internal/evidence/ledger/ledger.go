@@ -220,7 +220,7 @@ func (l *Ledger) TopicsChanged(names []string, now time.Time) {
 		l.closeDeletedAccounts(name)
 	}
 	for id, r := range l.reports.Range {
-		l.foldDeletedHandlings(id.(string), r.(*reports))
+		l.foldDeletedPartitions(id.(string), r.(*reports))
 	}
 }
 

@@ -9,27 +9,25 @@ import (
 // Partition routes one partition's fetches to the groups that they may belong to. The zero value
 // is ready for use. A fetch on a known connection costs one map lookup, however many groups exist.
 type Partition struct {
-	mu      sync.Mutex
-	owned   map[Client][]*account // by owner
-	former  map[Client]formerOwner
+	mu sync.Mutex
+
+	// An account is the state of one group on this partition.
+	accounts map[*account]struct{}  // all that are open
+	owned    map[Client][]*account  // by the client that owns the partition in the account's group
+	former   map[Client]formerOwner // by a client that has lost the partition
+
 	sources map[sourceKey]*source
 	sweepAt int // the number of sources at which closed ones are dropped
 
-	accounts    map[*account]struct{} // all that are open
-	restoredEnd int64                 // records below it came from a data directory
+	restoredEnd int64 // records below it came from a data directory
 
-	handlings        map[string]*handling // by group
-	sweepHandlingsAt int                  // the number of handlings at which forgotten ones are dropped
+	reportsByGroup map[string]*handlerReports
+	sweepReportsAt int // the size of reportsByGroup at which forgotten entries are dropped
 
-	// outsiders are connections that fetched while their client ID owned nothing here.
-	outsiders []outsider
-	trails    trails // of standalone consumers
-	// stray describes the fetches that were attributed to no group.
-	stray struct {
-		client Client
-		at     Stamp
-		reach  int64
-	}
+	// These fields describe the fetches that were attributed to no group.
+	unattributed        unattributedFetches
+	unattributedSources []unattributedSource
+	histories           readHistories // of standalone consumers
 }
 
 // formerOwner is a client that lost the partition and may still be fetching it.
@@ -56,9 +54,17 @@ type source struct {
 	rejected     bool   // a later read has failed, because the partition has another leader or epoch
 }
 
-type outsider struct {
+// unattributedSource is a connection that fetched while its client ID owned nothing here.
+type unattributedSource struct {
 	sourceKey
-	since Stamp
+	since Stamp // the arrival of its first fetch
+}
+
+// unattributedFetches summarizes the fetches that were attributed to no group.
+type unattributedFetches struct {
+	client Client // the sender of the latest fetch
+	at     Stamp  // the arrival of the latest fetch
+	reach  int64  // the highest offset that any of them has fetched from or been sent up to
 }
 
 // Fetch is one successful read of a partition for a consumer.
@@ -103,29 +109,53 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		}
 		src = p.attribute(key, f.Arrived, log)
 	}
-	p.follow(f, src == nil)
+	p.addToHistory(f, src == nil)
 	if src == nil {
-		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
+		p.unattributed.client = f.Client
+		p.unattributed.at = f.Arrived
+		p.unattributed.reach = max(p.unattributed.reach, f.Next)
 		return out
 	}
-	if src.activity != f.Activity || src.isDropped() {
-		src.firstRequest, out.Positioned = f.Activity.Request(), true
-	}
-	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
-	if src.rejected {
-		src.rejected, out.Positioned = false, true
-	}
-	if f.Next > f.Offset {
-		src.sentUpTo = f.Next
-	}
+	out.Positioned = src.recordRead(&f)
 	for _, r := range src.readers {
-		if !r.a.closed {
-			r.fetch(f, log, &out)
-			// A second connection with the owner's client ID needs a second group to explain it.
-			out.Member = out.Member || r.current() && (len(src.readers) > 1 || !r.overlap.holds())
+		if r.a.closed {
+			continue
 		}
+		r.fetch(f, log, &out)
+		out.Member = out.Member || r.fetchesForOwner()
 	}
 	return out
+}
+
+// recordRead records a successful read. It reports whether the source has begun or resumed to fetch
+// the partition.
+func (s *source) recordRead(f *Fetch) (resumed bool) {
+	if s.activity != f.Activity || s.isDropped() {
+		s.firstRequest = f.Activity.Request()
+		resumed = true
+	}
+	if s.rejected {
+		s.rejected = false
+		resumed = true
+	}
+	s.activity = f.Activity
+	s.request = f.Activity.Request()
+	s.forgotten = false
+	s.sentUpTo = 0
+	if f.Next > f.Offset {
+		s.sentUpTo = f.Next
+	}
+	return resumed
+}
+
+// fetchesForOwner reports whether the reader's connection is taken to belong to the partition's owner.
+func (r *reader) fetchesForOwner() bool {
+	if !r.current() {
+		return false
+	}
+	// A second connection with the owner's client ID needs a second group to explain it.
+	hasOtherGroup := len(r.src.readers) > 1
+	return hasOtherGroup || !r.overlap.holds()
 }
 
 // obsolete reports whether the source must be attributed again: its groups are deleted, or it
@@ -135,41 +165,45 @@ func (s *source) obsolete() bool {
 		if r.a.closed {
 			continue
 		}
-		if r.started {
-			return false
-		}
-		if owned := r.a.p.owned[s.client]; len(owned) == 0 || slices.Contains(owned, r.a) {
+		if r.started || !r.a.ownsOnlyInOtherGroups(s.client) {
 			return false
 		}
 	}
 	return true
 }
 
+// ownsOnlyInOtherGroups reports whether a client owns the partition, but not in the account's group.
+func (a *account) ownsOnlyInOtherGroups(client Client) bool {
+	owned := a.p.owned[client]
+	return len(owned) > 0 && !slices.Contains(owned, a)
+}
+
 // superseded reports whether the client has closed a new connection and already fetches on another.
 // Nobody receives the response to such a request.
 func (p *Partition) superseded(key sourceKey) bool {
 	fetching := func(a *account) bool { return slices.ContainsFunc(a.readers, (*reader).current) }
-	return key.conn.Socket != nil && slices.ContainsFunc(p.owned[key.client], fetching) && key.conn.Socket.Abandoned()
+	socket := key.conn.Socket
+	return socket != nil && slices.ContainsFunc(p.owned[key.client], fetching) && socket.Abandoned()
 }
 
 // attribute finds the groups that a new connection may belong to. It returns nil if there is none.
 func (p *Partition) attribute(key sourceKey, arrived Stamp, log Log) *source {
-	known := slices.IndexFunc(p.outsiders, func(o outsider) bool { return o.sourceKey == key })
+	i := slices.IndexFunc(p.unattributedSources, func(u unattributedSource) bool { return u.sourceKey == key })
+	wasUnattributed := i >= 0
 	var readers []*reader
 	for _, a := range p.owned[key.client] {
-		if known < 0 || p.outsiders[known].since.Seq >= a.owner.since.Seq {
+		// A connection that already fetched before the member got the partition is not that member's.
+		predatesOwner := wasUnattributed && p.unattributedSources[i].since.Seq < a.owner.since.Seq
+		if !predatesOwner {
 			readers = append(readers, &reader{a: a, period: a.owner, start: noStart})
 		}
 	}
-	if f, ok := p.former[key.client]; ok && known < 0 && len(readers) == 0 {
+	if f, ok := p.former[key.client]; ok && !wasUnattributed && len(readers) == 0 {
 		readers = append(readers, &reader{a: f.account, period: f.period, start: noStart})
 	}
 	if len(readers) == 0 {
-		if known < 0 {
-			p.outsiders = slices.DeleteFunc(p.outsiders, func(o outsider) bool { return !o.conn.open() })
-			if len(p.outsiders) < maxRecent {
-				p.outsiders = append(p.outsiders, outsider{key, arrived})
-			}
+		if !wasUnattributed {
+			p.addUnattributedSource(key, arrived)
 		}
 		return nil
 	}
@@ -180,6 +214,21 @@ func (p *Partition) attribute(key sourceKey, arrived Stamp, log Log) *source {
 	for _, r := range readers {
 		r.a.addReader(r, log)
 	}
+	p.addSource(src)
+	return src
+}
+
+// addUnattributedSource remembers a connection, unless maxRecent others are still open.
+func (p *Partition) addUnattributedSource(key sourceKey, since Stamp) {
+	isClosed := func(u unattributedSource) bool { return !u.conn.open() }
+	p.unattributedSources = slices.DeleteFunc(p.unattributedSources, isClosed)
+	if len(p.unattributedSources) < maxRecent {
+		p.unattributedSources = append(p.unattributedSources, unattributedSource{sourceKey: key, since: since})
+	}
+}
+
+// addSource stores a source. It drops the closed ones whenever the number of sources has doubled.
+func (p *Partition) addSource(src *source) {
 	if p.sources == nil {
 		p.sources = map[sourceKey]*source{}
 	}
@@ -187,6 +236,5 @@ func (p *Partition) attribute(key sourceKey, arrived Stamp, log Log) *source {
 		maps.DeleteFunc(p.sources, func(k sourceKey, _ *source) bool { return !k.conn.open() })
 		p.sweepAt = 2 * len(p.sources)
 	}
-	p.sources[key] = src
-	return src
+	p.sources[src.sourceKey] = src
 }

@@ -146,7 +146,7 @@ func (d *deliveries) truncate(gone Span) {
 
 // hasReports reports whether a handler has marked a record of the partition as handled.
 func (a *account) hasReports() bool {
-	h := a.p.handlings[a.group]
+	h := a.p.reportsByGroup[a.group]
 	if h == nil {
 		return false
 	}
@@ -164,7 +164,7 @@ func (a *account) withoutReceived(set spans) spans {
 			set = set.minus(r.received)
 		}
 	}
-	if h := a.p.handlings[a.group]; h != nil && !h.forgotten.Load() {
+	if h := a.p.reportsByGroup[a.group]; h != nil && !h.forgotten.Load() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		set = set.minus(h.polled).minus(h.handled)
@@ -185,7 +185,7 @@ func (a *account) mayConfirm(set spans) bool {
 
 // Polled records that a client has passed a record to the application. Any goroutine may call it.
 func (l *Ledger) Polled(group string, tp TopicPartition, offset int64) {
-	l.report(group, tp, offset, func(h *handling, _ Log) {
+	l.report(group, tp, offset, func(h *handlerReports, _ Log) {
 		// Transaction markers split the set. The oldest evidence is the least likely to be needed.
 		if h.polled.add(Span{offset, offset + 1}); len(h.polled) > maxSpans {
 			h.polled = h.polled[1:]

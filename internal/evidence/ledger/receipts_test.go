@@ -139,7 +139,7 @@ func TestEvidenceIsBounded(t *testing.T) {
 		m.w.l.Polled("g", orders0, 2*i)
 		c.fetch(2*i, 2*i+1)
 	}
-	require.Len(t, m.w.p.handlings["g"].polled, maxSpans)
+	require.Len(t, m.w.p.reportsByGroup["g"].polled, maxSpans)
 	require.Len(t, m.accounts[orders0].readers[0].waiting, maxRecent)
 }
 

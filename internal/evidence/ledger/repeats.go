@@ -23,7 +23,7 @@ func (r *repeats) add(offset int64, now time.Time) {
 }
 
 // markHandled requires h.mu.
-func (h *handling) markHandled(offset int64, log Log) {
+func (h *handlerReports) markHandled(offset int64, log Log) {
 	h.marked = true
 	s := Span{offset, offset + 1}
 	if !h.handled.contains(offset) {
@@ -51,7 +51,7 @@ func (g *Group) NotHandledOnce() []Finding {
 	all := append(g.Unhandled(), g.only.filter(r.folded.repeats.list())...)
 	covered := func(tp TopicPartition) bool { return g.only.Covers(tp.Topic) }
 	reported := r.folded.marked && slices.ContainsFunc(r.folded.partitions, covered)
-	for _, h := range r.handlings {
+	for _, h := range r.partitions {
 		if covered(h.tp) {
 			repeats, marked := h.repeatFindings()
 			all, reported = append(all, repeats...), reported || marked
@@ -65,7 +65,7 @@ func (g *Group) NotHandledOnce() []Finding {
 }
 
 // repeatFindings also reports whether a handler has reported any record.
-func (h *handling) repeatFindings() (all []Finding, marked bool) {
+func (h *handlerReports) repeatFindings() (all []Finding, marked bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	label := fmt.Sprintf("%s-%d", h.tp.Topic, h.tp.Partition)

@@ -83,7 +83,7 @@ func TestRepeatsAreBounded(t *testing.T) {
 	for i := range int64(2 * maxSpans) {
 		m.handle(2*i, 2*i)
 	}
-	require.Len(t, m.w.p.handlings["g"].repeats.records, maxSpans)
+	require.Len(t, m.w.p.reportsByGroup["g"].repeats.records, maxSpans)
 	requireFinding(t, m.NotHandledOnce(), "(2048 repeats in all)")
 }
 

@@ -61,41 +61,41 @@ func (l *Ledger) closeDeletedAccounts(topic string) {
 	}
 }
 
-// minFold is the lowest number of new handlings for which a group looks for those of deleted topics.
+// minFold is the lowest number of new partitions for which a group looks for those of deleted topics.
 const minFold = 128
 
-// folded is what remains of a group's handlings of deleted partitions. No report can reach those,
+// folded is what remains of a group's reports of deleted partitions. No report can reach those,
 // so their findings are final.
 type folded struct {
 	lapses, repeats findings
-	marked          bool             // as in handling
+	marked          bool             // as in handlerReports
 	partitions      []TopicPartition // the latest, oldest first
 	incomplete      bool             // partitions has lost entries
-	nextAt          int              // the number of handlings beyond minFold at which to fold again
+	nextAt          int              // the number of partitions beyond minFold at which to fold again
 }
 
-func (l *Ledger) foldDeletedHandlings(group string, r *reports) {
+func (l *Ledger) foldDeletedPartitions(group string, r *reports) {
 	r.mu.Lock()
-	var all []*handling
-	if len(r.handlings) >= minFold+r.folded.nextAt {
-		all = slices.Clone(r.handlings)
+	var all []*handlerReports
+	if len(r.partitions) >= minFold+r.folded.nextAt {
+		all = slices.Clone(r.partitions)
 	}
 	r.mu.Unlock() // a partition's lock is taken first
 	if all == nil {
 		return
 	}
-	deleted := slices.DeleteFunc(all, func(h *handling) (exists bool) {
+	deleted := slices.DeleteFunc(all, func(h *handlerReports) (exists bool) {
 		l.env.WithPartition(h.tp, func(p *Partition, _ Log) {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			exists = p.handlings[group] == h
+			exists = p.reportsByGroup[group] == h
 		})
 		return exists
 	})
 	r.fold(deleted)
 }
 
-func (r *reports) fold(deleted []*handling) {
+func (r *reports) fold(deleted []*handlerReports) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f := &r.folded
@@ -113,6 +113,6 @@ func (r *reports) fold(deleted []*handling) {
 	if extra := len(f.partitions) - max(maxDeletedPartitions, len(deleted)); extra > 0 {
 		f.partitions, f.incomplete = slices.Delete(f.partitions, 0, extra), true
 	}
-	r.handlings = slices.DeleteFunc(r.handlings, func(h *handling) bool { return h.forgotten.Load() })
-	f.nextAt = 2 * len(r.handlings)
+	r.partitions = slices.DeleteFunc(r.partitions, func(h *handlerReports) bool { return h.forgotten.Load() })
+	f.nextAt = 2 * len(r.partitions)
 }

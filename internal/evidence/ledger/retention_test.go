@@ -102,7 +102,7 @@ func TestReportsOfDeletedTopicsAreLimited(t *testing.T) {
 			w.accept("g")
 		}
 		g, _ := w.l.Group("g")
-		require.LessOrEqual(t, len(g.reports().handlings), minFold)
+		require.LessOrEqual(t, len(g.reports().partitions), minFold)
 		require.Len(t, g.reports().folded.partitions, maxDeletedPartitions)
 		return g
 	}

@@ -157,8 +157,8 @@ func (a *account) skipFindings() []Finding {
 	uncertain := func(text string) {
 		all = append(all, Finding{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true})
 	}
-	if len(a.readers) == 0 && a.onlyStrays() && a.p.stray.reach > 0 {
-		uncertain(a.strayText(a.last.client))
+	if len(a.readers) == 0 && a.onlyUnattributed() && a.p.unattributed.reach > 0 {
+		uncertain(a.unattributedText(a.last.client))
 	}
 	if a.overflowed {
 		uncertain(fmt.Sprintf("cannot check %s: it was read in more than %d separate ranges", a.label(), maxSpans))

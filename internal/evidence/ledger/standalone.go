@@ -12,28 +12,29 @@ import (
 // partitions and commits without a member ID, as an admin client does. The ledger tells them apart
 // by the client ID: a standalone consumer commits an offset that its own fetches have reached.
 
-// trail is what one client ID was sent of a partition, since it first fetched outside all groups.
-type trail struct {
+// readHistory holds the offsets of a partition that were sent to one client ID, since it first fetched
+// outside all groups.
+type readHistory struct {
 	name string
 	sent spans
 	next int64 // the offset after its latest read
 
 	// These fields describe its latest read.
-	start   int64 // the offset from which it has read without a gap
-	conn    Conn
-	process string
-	stray   bool
+	start        int64 // the offset from which it has read without a gap
+	conn         Conn
+	process      string
+	unattributed bool
 }
 
-// trails holds those of the latest maxRecent client IDs.
-type trails struct {
-	recent []*trail
+// readHistories holds the histories of the latest maxRecent client IDs.
+type readHistories struct {
+	recent []*readHistory
 	// dropped was sent to earlier ones. It counts for every client, since any of them may return.
 	dropped spans
 }
 
-func (t *trails) find(name string) *trail {
-	for _, one := range t.recent {
+func (h *readHistories) find(name string) *readHistory {
+	for _, one := range h.recent {
 		if one.name == name {
 			return one
 		}
@@ -41,20 +42,24 @@ func (t *trails) find(name string) *trail {
 	return nil
 }
 
-// follow adds a read to the trail of its client ID. Only a stray fetch starts a trail.
-func (p *Partition) follow(f Fetch, stray bool) {
-	t := p.trails.find(f.Client.Name)
-	if t == nil {
-		if !stray {
+// addToHistory adds a read to the history of its client ID. Only an unattributed fetch starts a
+// history.
+func (p *Partition) addToHistory(f Fetch, unattributed bool) {
+	h := p.histories.find(f.Client.Name)
+	if h == nil {
+		if !unattributed {
 			return
 		}
-		t = p.startTrail(f.Client.Name)
+		h = p.startHistory(f.Client.Name)
 	}
-	if continues := t.stray && t.start <= f.Offset && f.Offset <= t.next; !continues {
-		t.start = f.Offset
+	if continues := h.unattributed && h.start <= f.Offset && f.Offset <= h.next; !continues {
+		h.start = f.Offset
 	}
-	t.next, t.conn, t.process, t.stray = f.Next, f.Conn, f.Process, stray
-	t.sent.addCoarsely(Span{f.Offset, f.Next})
+	h.next = f.Next
+	h.conn = f.Conn
+	h.process = f.Process
+	h.unattributed = unattributed
+	h.sent.addCoarsely(Span{f.Offset, f.Next})
 }
 
 // Standalone is a client that reads a partition without a group.
@@ -68,42 +73,42 @@ type Standalone struct {
 func (p *Partition) Standalone() (all []Standalone) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, t := range p.trails.recent {
-		if t.stray && !p.mayFetchForOwner(t) {
-			all = append(all, Standalone{t.name, t.process, min(t.start, t.next), t.next, t.conn.open()})
+	for _, h := range p.histories.recent {
+		if h.unattributed && !p.mayFetchForOwner(h) {
+			all = append(all, Standalone{h.name, h.process, min(h.start, h.next), h.next, h.conn.open()})
 		}
 	}
 	return all
 }
 
-// mayFetchForOwner reports whether stray fetches may be those of a member. Some clients join and fetch
-// under different client IDs.
-func (p *Partition) mayFetchForOwner(t *trail) bool {
+// mayFetchForOwner reports whether unattributed fetches may be those of a member. Some clients join
+// and fetch under different client IDs.
+func (p *Partition) mayFetchForOwner(h *readHistory) bool {
 	for a := range p.accounts {
-		if a.onlyStrays() && (t.process == "" || a.last.client.Name == t.name) {
+		if a.onlyUnattributed() && (h.process == "" || a.last.client.Name == h.name) {
 			return true
 		}
 	}
 	return false
 }
 
-func (p *Partition) startTrail(name string) *trail {
-	if len(p.trails.recent) == maxRecent {
-		p.trails.dropped.addCoarsely(p.trails.recent[0].sent...)
+func (p *Partition) startHistory(name string) *readHistory {
+	if len(p.histories.recent) == maxRecent {
+		p.histories.dropped.addCoarsely(p.histories.recent[0].sent...)
 	}
-	t := &trail{name: name}
+	h := &readHistory{name: name}
 	for a := range p.accounts { // its fetches so far may have been attributed to a group
 		if slices.ContainsFunc(a.former, func(c Client) bool { return c.Name == name }) || a.last != nil && a.last.client.Name == name {
-			t.sent.addCoarsely(Span{0, a.sentUpTo()})
+			h.sent.addCoarsely(Span{0, a.sentUpTo()})
 		}
 	}
-	p.trails.recent = appendRecent(p.trails.recent, t)
-	return t
+	p.histories.recent = appendRecent(p.histories.recent, h)
+	return h
 }
 
-func (t *trails) truncate(gone Span) {
-	t.dropped = t.dropped.minus(spans{gone})
-	for _, one := range t.recent {
+func (h *readHistories) truncate(gone Span) {
+	h.dropped = h.dropped.minus(spans{gone})
+	for _, one := range h.recent {
 		one.sent, one.next = one.sent.minus(spans{gone}), min(one.next, gone.From)
 	}
 }
@@ -112,19 +117,19 @@ func (t *trails) truncate(gone Span) {
 // stops being a finding if the group is sent them later.
 type standaloneSkip struct {
 	at      time.Time
-	trail   *trail
+	history *readHistory
 	offset  int64
 	records spans
 }
 
 // checkStandalone must be called before the account applies a commit from outside the group.
 func (a *account) checkStandalone(e *model.Event, log Log) {
-	t := a.p.trails.find(e.ClientID)
-	if t == nil || e.Offset != t.next && !t.sent.contains(e.Offset-1) {
+	h := a.p.histories.find(e.ClientID)
+	if h == nil || e.Offset != h.next && !h.sent.contains(e.Offset-1) {
 		return
 	}
-	s := &standaloneSkip{at: e.At, trail: t, offset: e.Offset}
-	for _, gap := range a.unsent(spans{{a.firstUncovered(log), e.Offset}}, t) {
+	s := &standaloneSkip{at: e.At, history: h, offset: e.Offset}
+	for _, gap := range a.unsent(spans{{a.firstUncovered(log), e.Offset}}, h) {
 		for records := range log.Records(gap) {
 			if len(s.records) == maxSpans {
 				break
@@ -145,16 +150,16 @@ func (a *account) checkStandalone(e *model.Event, log Log) {
 }
 
 // unsent removes from set what was sent to a standalone consumer or to the group's members.
-func (a *account) unsent(set spans, t *trail) spans {
-	return a.withoutSent(a.withoutReceived(set).minus(a.sent), own).minus(t.sent).minus(a.p.trails.dropped)
+func (a *account) unsent(set spans, h *readHistory) spans {
+	return a.withoutSent(a.withoutReceived(set).minus(a.sent), own).minus(h.sent).minus(a.p.histories.dropped)
 }
 
 func (a *account) evaluateStandalone(s *standaloneSkip) (f Finding, ok bool) {
-	missing := a.unsent(s.records, s.trail)
+	missing := a.unsent(s.records, s.history)
 	if len(missing) == 0 {
 		return f, false
 	}
-	f = Finding{At: s.at, Client: s.trail.name}
+	f = Finding{At: s.at, Client: s.history.name}
 	if certain := missing.minus(spans{{0, a.restoredEnd}}); len(certain) > 0 {
 		f.Text = fmt.Sprintf("%s is fetched without a member and committed at offset %d: the group was never sent %s, "+
 			"and no earlier commit covers that", a.label(), s.offset, certain)

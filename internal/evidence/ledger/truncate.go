@@ -13,12 +13,12 @@ import (
 func (p *Partition) Truncate(end int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.restoredEnd, p.stray.reach = min(p.restoredEnd, end), min(p.stray.reach, end)
-	p.trails.truncate(Span{end, math.MaxInt64})
+	p.restoredEnd, p.unattributed.reach = min(p.restoredEnd, end), min(p.unattributed.reach, end)
+	p.histories.truncate(Span{end, math.MaxInt64})
 	for a := range p.accounts {
 		a.truncate(end)
 	}
-	for _, h := range p.handlings {
+	for _, h := range p.reportsByGroup {
 		h.truncate(end)
 	}
 }
