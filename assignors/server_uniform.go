@@ -36,10 +36,11 @@ func (a uniform) assign(in ServerInput, ordered bool) ([][]Share, error) {
 	}
 	order := upTo(int32(len(in.Members)))
 	if !ordered {
-		var err error
-		if order, err = membersByID(a.Name(), in.Members); err != nil {
+		byID, err := membersByID(a.Name(), in.Members)
+		if err != nil {
 			return nil, err
 		}
+		order = byID
 	}
 	in.Homogeneous = in.Homogeneous && homogeneous(in.Members)
 	table, err := newTopicTable(a.Name(), in)
@@ -61,92 +62,92 @@ type targetSummary struct {
 	stale bool
 }
 
-// trimmedTarget holds the partitions that a member above its quota keeps.
-type trimmedTarget struct {
-	member int32
-	kept   []int32
-}
-
-// deficit holds the number of partitions that a member below its quota is missing.
-type deficit struct{ member, missing int32 }
-
-// homogeneous assigns a group with equal subscriptions. The first pass computes each member's quota
-// and adds surplus partitions to the pool of unassigned ones. The second pass fills the members'
-// deficits from the pool.
+// homogeneous assigns a group with equal subscriptions. Members above their quota add their surplus
+// to the pool of unassigned partitions, and members below their quota take from that pool.
+//
+// previous and changes have an element for each member, in the given order. This function creates all
+// the slices, so that those of a small group stay on the stack.
 func (a uniform) homogeneous(in ServerInput, table *topicTable, order []int32) ([][]Share, error) {
 	owned := newBitset(table.total())
 	previous := make([]targetSummary, len(order))
-	hint := 0
-	for k, i := range order {
-		h, valid := table.markTarget(owned, in.Members[i].Target, &hint)
-		if !valid {
-			return nil, a.invalidTargetError(in, table, order)
-		}
-		previous[k] = h
+	valid := table.markTargets(owned, in.Members, order, previous)
+	if !valid {
+		return nil, a.invalidTargetError(in, table, order)
 	}
 	pool := owned.zerosBelow(table.total())
+	changes := make([]int32, len(order))
+	rebuilt := planChanges(changes, previous, table.total())
 
-	n := len(order)
-	changed := 0 // the number of partitions in the targets that change
-	share, extras := int32(table.total()/n), table.total()%n
-	keep := make([]int32, n)
-	var deficits []deficit
-	var trimmed []trimmedTarget
-	var oversized []int32 // the previous partitions of the members above their quota
-	for k := range order {
-		quota, extra := share, extras > 0
-		if extra {
-			quota++
-		}
-		h := previous[k].count
-		keep[k] = min(h, quota)
-		if h > quota {
-			// The member gives up its last partitions, which go to the end of the pool.
-			from := len(oversized)
-			oversized = table.appendIndices(in.Members[order[k]].Target, oversized)
-			pool = append(pool, oversized[from+int(quota):]...)
-			trimmed = append(trimmed, trimmedTarget{int32(k), oversized[from : from+int(quota)]})
-		}
-		missing := quota - keep[k]
-		if missing > 0 && extra && n-k > extras {
-			// Enough members remain to take the extras, so leave this one to them. One of them may
-			// already own an extra partition, which saves a move.
-			missing, extra = missing-1, false
-		}
-		if missing > 0 {
-			deficits = append(deficits, deficit{int32(k), missing})
-		}
-		if extra {
-			extras--
-		}
-		if missing > 0 || keep[k] < h || previous[k].stale {
-			changed += int(keep[k] + missing)
+	// A member above its quota gives up its last partitions, which go to the end of the pool.
+	var trimmed []int32 // the partitions that those members keep, one member after another
+	for k, change := range changes {
+		if change < 0 {
+			trimmed = table.appendIndices(in.Members[order[k]].Target, trimmed)
+			end := len(trimmed) + int(change)
+			pool = append(pool, trimmed[end:]...)
+			trimmed = trimmed[:end]
 		}
 	}
 
-	out := make([][]Share, n)
-	b := targetBuilder{table: table, arena: shareArena{remaining: changed}, numbers: make([]int32, changed)}
-	var own []int32
+	out := make([][]Share, len(order))
+	b := targetBuilder{table: table, arena: shareArena{remaining: rebuilt}, numbers: make([]int32, rebuilt)}
+	var own []int32 // reused for each member
 	for k, i := range order {
-		m := &in.Members[i]
-		var gains []int32
-		if len(deficits) > 0 && deficits[0].member == int32(k) {
-			gains, pool = pool[:deficits[0].missing], pool[deficits[0].missing:]
-			deficits = deficits[1:]
+		target, change := in.Members[i].Target, changes[k]
+		switch {
+		case change < 0:
+			quota := previous[k].count + change
+			out[i] = b.build(trimmed[:quota], nil)
+			trimmed = trimmed[quota:]
+		case change > 0 || previous[k].stale || target == nil:
+			own = own[:0]
+			if previous[k].count > 0 {
+				own = table.appendIndices(target, own)
+			}
+			out[i] = b.build(own, pool[:change])
+			pool = pool[change:]
 		}
-		if len(gains) == 0 && keep[k] == previous[k].count && !previous[k].stale && m.Target != nil {
-			continue
-		}
-		var kept []int32
-		if len(trimmed) > 0 && trimmed[0].member == int32(k) {
-			kept, trimmed = trimmed[0].kept, trimmed[1:]
-		} else if keep[k] > 0 {
-			own = table.appendIndices(m.Target, own[:0])
-			kept = own
-		}
-		out[i] = b.build(kept, gains)
 	}
 	return out, nil
+}
+
+// planChanges sets changes[k] to the number of partitions that member k gains. The number is negative
+// if the member gives up partitions. It returns the total size of the targets that must be rebuilt.
+//
+// Each member's quota is an equal share of the partitions. If the division leaves a remainder, that
+// many members get one extra partition each.
+func planChanges(changes []int32, previous []targetSummary, partitions int) (rebuilt int) {
+	members := len(previous)
+	share, extras := int32(partitions/members), partitions%members
+	for k, target := range previous {
+		quota := share
+		// An extra partition saves a move if the member already owns it. Other members get one only
+		// when no more members remain than extras.
+		ownsExtra := target.count > share
+		if extras > 0 && (ownsExtra || members-k <= extras) {
+			quota++
+			extras--
+		}
+		changes[k] = quota - target.count
+		if changes[k] != 0 || target.stale {
+			rebuilt += int(quota)
+		}
+	}
+	return rebuilt
+}
+
+// markTargets calls markTarget for each member in the given order, and stores the results in summaries.
+// It reports whether all targets are valid.
+func (t *topicTable) markTargets(owned bitset, members []ServerMember, order []int32, summaries []targetSummary) bool {
+	hint := 0
+	for k, i := range order {
+		summary, valid := t.markTarget(owned, members[i].Target, &hint)
+		if !valid {
+			return false
+		}
+		summaries[k] = summary
+	}
+	return true
 }
 
 // markTarget adds a target's partitions to owned. valid is false if a partition does not exist or
@@ -179,7 +180,11 @@ func (t *topicTable) markTarget(owned bitset, target Partitions, hint *int) (h t
 func (t *topicTable) markPartitions(owned bitset, topic int, ps []int32, h *targetSummary) (valid bool) {
 	first, count := t.first[topic], t.counts[topic]
 	for _, p := range ps {
-		if uint32(p) >= uint32(count) || owned.set(int(first+p)) {
+		if uint32(p) >= uint32(count) { // the conversion also rejects a negative number
+			return false
+		}
+		wasOwned := owned.set(int(first + p))
+		if wasOwned {
 			return false
 		}
 		h.count++
@@ -199,7 +204,9 @@ func (a uniform) invalidTargetError(in ServerInput, table *topicTable, order []i
 			count := table.counts[table.find(&share.Topic)]
 			for _, p := range share.Partitions {
 				if uint32(p) >= uint32(count) {
-					return fmt.Errorf("assignors: uniform: the previous target gives partition %d of topic %s to %q; the topic has %d", p, in.topicName(share.Topic), m.ID, count)
+					return fmt.Errorf(
+						"assignors: uniform: the previous target gives partition %d of topic %s to %q; the topic has %d",
+						p, in.topicName(share.Topic), m.ID, count)
 				}
 			}
 		}
@@ -211,7 +218,8 @@ func (a uniform) invalidTargetError(in ServerInput, table *topicTable, order []i
 	for _, i := range order {
 		m := &in.Members[i]
 		for _, p := range table.appendIndices(m.Target, nil) {
-			if owned.set(int(p)) && p < first {
+			wasOwned := owned.set(int(p))
+			if wasOwned && p < first {
 				first, members = p, [2]string{owner[p], m.ID}
 			}
 			owner[p] = cmp.Or(owner[p], m.ID)

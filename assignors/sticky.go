@@ -110,7 +110,12 @@ type claims struct {
 // As in Kafka, a claim is compared with the generation in the other member's subscription, not the
 // one in its user data. Unlike Kafka, readClaims ignores claims on partitions that do not exist.
 func (a sticky) readClaims(r *round) *claims {
-	c := &claims{byMember: make([]memberClaim, len(r.members)), maxGeneration: -1, owner: make([]int32, len(r.owner)), disputed: newBitset(len(r.owner))}
+	c := &claims{
+		byMember:      make([]memberClaim, len(r.members)),
+		maxGeneration: -1,
+		owner:         make([]int32, len(r.owner)),
+		disputed:      newBitset(len(r.owner)),
+	}
 	if r.group.LedGeneration > 0 {
 		c.maxGeneration = r.group.LedGeneration
 	}
@@ -118,12 +123,15 @@ func (a sticky) readClaims(r *round) *claims {
 	for p := range claimant {
 		claimant[p], c.owner[p] = -1, -1
 	}
-	all := make([]int32, 0, len(r.owner))
+	// The claims share one array, to save an allocation for each member. free is the unused rest of
+	// that array. It has room for each partition once, which suffices unless claims overlap.
+	free := make([]int32, 0, len(r.owner))
 	for k := range r.members {
 		m := int32(k)
-		claim := a.readClaim(r, m, all[len(all):])
-		if len(claim.owned) <= cap(all)-len(all) {
-			all = all[:len(all)+len(claim.owned)]
+		claim := a.readClaim(r, m, free)
+		// If the claim did not fit, append has moved it to a new array, and free is still unused.
+		if n := len(claim.owned); n <= cap(free) {
+			free = free[n:n]
 		}
 		c.byMember[m] = claim
 		c.maxGeneration = max(c.maxGeneration, claim.generation)
@@ -188,13 +196,18 @@ func (r *round) decodeStickyClaim(b []byte, dst []int32) memberClaim {
 
 // appendIndices appends the partition indices of tps to dst. It omits partitions that do not exist.
 func (r *round) appendIndices(tps []TopicPartition, dst []int32) []int32 {
-	last, t, ok := "", int32(0), false
+	// Adjacent partitions usually have the same topic, so the last lookup is reused.
+	var (
+		last  string
+		t     int32
+		known bool
+	)
 	for i, tp := range tps {
 		if i == 0 || tp.Topic != last {
 			last = tp.Topic
-			t, ok = r.topicIndex[last]
+			t, known = r.topicIndex[last]
 		}
-		if ok && tp.Partition >= 0 && tp.Partition < r.counts[t] {
+		if known && tp.Partition >= 0 && tp.Partition < r.counts[t] {
 			dst = append(dst, r.first[t]+tp.Partition)
 		}
 	}
