@@ -8,12 +8,25 @@ import (
 // Watcher receives the events of a run, each at a fixed point relative to the faults. Package cause
 // implements it. Its methods are called concurrently, and also for clients that are not processes.
 type Watcher interface {
+	ProcessWatcher
+	RequestWatcher
+	OutcomeWatcher
+}
+
+// StepInjector applies the faults of an External step. It calls step, unless a fault prevents that.
+type StepInjector = func(step func() error) error
+
+// ProcessWatcher is the part of a [Watcher] that receives the events of processes.
+type ProcessWatcher interface {
 	// Started is called before an incarnation runs.
 	Started(p core.Process, c core.Controls)
-	// Step wraps an External step. It must return the result of inject, which applies the faults and
-	// runs its argument unless they prevent that. That argument must return the result of fn.
-	Step(p core.Process, name string, fn func() error, inject func(func() error) error) error
+	// Step wraps an External step, whose body is fn. It must return inject(fn). To observe the body
+	// apart from the faults, it may replace fn with a function that returns the result of fn.
+	Step(p core.Process, name string, fn func() error, inject StepInjector) error
+}
 
+// RequestWatcher is the part of a [Watcher] that follows each request through the faults.
+type RequestWatcher interface {
 	// Arrived is called for each request, before a fault holds or fails it.
 	Arrived(c *fakekafka.Call)
 	// Released is called for a Produce that no fault holds any more, unless a fault has rejected all
@@ -25,7 +38,11 @@ type Watcher interface {
 	// Fetched is called for each Fetch response after a fault has rewritten it, but only if the
 	// schedule has an UnreadablePartition.
 	Fetched(c *fakekafka.Call)
+}
 
+// OutcomeWatcher is the part of a [Watcher] that receives the failure of a run, and the end of the run
+// and of its scopes.
+type OutcomeWatcher interface {
 	// ScopeEnding is called before the topics of a scope are deleted.
 	ScopeEnding(k *fakekafka.Cluster, prefix string)
 	// Failed is called at the run's first failure, and again if that failure was retracted. It must
