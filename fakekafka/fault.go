@@ -299,9 +299,9 @@ func (f *FaultRule) FailReply(code ErrorCode) *FaultRule {
 	return f.add(fmt.Sprintf(".FailReply(%s)", code), fault.Action{Fail: &c, Applied: true})
 }
 
-// Delay handles the request after d of real time. Later requests on the same connection also
-// wait. When the test's cleanup stops a process, the delay no longer applies to that process. It
-// still applies during [App.Stop].
+// Delay handles the request after d on the clients' clock, which [Cluster.FastForward] does not move.
+// Later requests on the same connection also wait. When the test's cleanup stops a process, the delay
+// no longer applies to that process. It still applies during [App.Stop].
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 	f.k.helper.Helper()
 	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})

@@ -16,10 +16,12 @@ import (
 // The name is as in [Group.Member]. Its latest members are the one that joined last, and those that
 // were in the group at that time. Those of an earlier incarnation of a process do not count.
 //
-// A static member does not leave by design, and neither does Kafka Streams in a classic group. The
-// failure says so. It also names the signal if that has ended a child at its stop. In a search of
-// package explore, the check applies only to the runs without faults, because a fault can remove a
-// member or keep its leave from arriving.
+// A static member normally does not leave, and neither does Kafka Streams in a classic group. The
+// failure says so. Java's static member leaves if it closes with LEAVE_GROUP, and librdkafka's after
+// Unsubscribe. The failure also names the signal if that has ended a child at its stop.
+//
+// In a search of package explore, the check applies only to the runs without faults, because a fault
+// can remove a member or keep its leave from arriving.
 func (g *Group) RequireLeft(tb testing.TB, name string) {
 	tb.Helper()
 	g.k.skipIfReal(tb)

@@ -22,7 +22,10 @@ type Moved struct {
 
 // Moved returns the partitions that the latest rebalance took from members that are still in the
 // group. A rebalance lasts until the group has settled. It includes the second round of the
-// cooperative protocol and any change that happens meanwhile. A static restart is no rebalance.
+// cooperative protocol and any change that happens meanwhile.
+//
+// The restart of a static member is no rebalance, unless its client starts one. A franz-go leader
+// with cooperative-sticky often does.
 func (g *Group) Moved() []Moved {
 	g.awaitOwnMembers()
 	var all []Moved

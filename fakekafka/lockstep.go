@@ -86,8 +86,8 @@ const maxAdmitted = 1000
 //
 // Each leave gets its response at once. The leaves take effect when the last member of the process has
 // left or the process has exited. They take effect earlier if another rebalance begins, so wait for the
-// group before each stop. The leaves of other clients, and of a process that is not stopping, take
-// effect at once.
+// group before each stop. A kafka-go leader can begin one itself, by rejoining while it closes. The
+// leaves of other clients, and of a process that is not stopping, take effect at once.
 //
 // The leaves also take effect earlier if a client sends a group request after its own leave. Kafka
 // would have removed its member by then, and the client must get the same error.

@@ -177,8 +177,8 @@ func (m *MemberHandle) Evict() error {
 
 // Fence makes the member's next request fail as if another process had replaced it. Waits for the
 // group's members or assignment return only after that request, unless the member is paused. Under
-// KIP-848 the member stays in the group and rejoins, so wait for the group's full size. Its commits
-// get UNKNOWN_MEMBER_ID until then.
+// KIP-848 a dynamic member stays in the group and rejoins, so wait for the group's full size. Its
+// commits get UNKNOWN_MEMBER_ID until then.
 //
 // A static member gets FENCED_INSTANCE_ID and keeps its place:
 //   - In a classic group, only that one request fails. franz-go and sarama join again, and the waits
