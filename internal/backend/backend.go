@@ -1,6 +1,9 @@
 // Package backend defines the operations that work on both the embedded broker and a real Kafka
 // cluster, and implements them for the embedded broker. The realkafka module has the other
 // implementation, so that the root module needs no Kafka client.
+//
+// The handles of package fakekafka use [Backend]. Anything beyond it goes through Cluster.embedded,
+// which skips the test on a real cluster.
 package backend
 
 import (

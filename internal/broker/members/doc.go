@@ -11,6 +11,26 @@
 // A client that returns begins a new membership. In each phase, [Status] says what the client will do
 // without the test's help.
 //
+// In lockstep, a join begins in waiting. The client is entering once the test asks for a size and
+// nothing is pending. It is joined once all admitted clients have a join waiting. A member that is
+// evicted, is fenced or expires is removed. A record is forgotten when its member leaves, when its
+// client stops asking to join, or when the client ID of a removed member joins again.
+//
+// The status decides how the test's calls treat a client:
+//
+//	Status        FastForward                        Waits and admissions
+//	Active        renews its session, and waits for  wait until it has noticed a control
+//	              an overdue heartbeat or a rejoin
+//	Passive       renews its session                 do not wait for it
+//	Reconnecting  waits for it                       wait until it has noticed a control
+//	Silent        lets its session expire            neither wait for it nor admit it
+//	Gone                                             forget it
+//
+// A client knows its process, so an instance with several members is admitted and stopped as one.
+//
+// A static member can outlive its client. [Presence] is the only definition of that state.
+// Ownership, admissions, waits and FastForward read it.
+//
 // The package has no goroutine, lock, socket or clock. A parameter named wall is the wall-clock
 // time, because clients do not follow the broker's clock.
 //

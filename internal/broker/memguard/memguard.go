@@ -4,6 +4,8 @@
 // A guard measures what the process uses, not the size of the logs, because groups, topics and
 // requests take memory too. It sets nothing global. Only the command has one: the library's
 // brokers call a nil guard, which allows everything.
+//
+// A request that adds state or has a large body asks the guard first.
 package memguard
 
 import (

@@ -1,5 +1,10 @@
 // Package persist connects a cluster to a data directory. It restores the components at the start,
 // saves the state that is not in a topic, and withholds acknowledgements while the disk fails.
+//
+// A data directory mirrors the memory. A log passes each batch to its file before it appends the
+// batch, and Partition.changed of package metadata stores all other changes of a log. These writes
+// are synchronous, even on the control loop. If a crash interrupts a change that spans several
+// files, the next start completes it.
 package persist
 
 import (

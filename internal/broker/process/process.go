@@ -1,6 +1,16 @@
 // Package process is the brokers' view of a supervised process. It gives each incarnation (one run
 // of the process) its own listener, disconnects it when it ends, and expires the group members and
 // transactions that it leaves behind.
+//
+// The listener identifies a process. The name of the process replaces Request.ClientID, so fault
+// rules, pauses and timelines need no special case. Quotas and the ledger also use SentClientID. A
+// process in a scope also has a prefixed Owner.FullName, which pauses use. Other connections belong
+// to the scope whose names they last used.
+//
+// An instance of the HTTP API is a process without code. The test reports its starts and stops
+// through core.Link.
+//
+// phase.go defines the phases of a process, and selections.go lists which of them each wait counts.
 package process
 
 import (

@@ -9,6 +9,10 @@
 // share-partition, a topic partition, a session's queue. A dead letter's source and destination are
 // never locked together. The control loop owns the tables of groups and timers, and never locks a
 // session.
+//
+// A dead letter is written before its record is archived. If the letter cannot be written yet, the
+// record stays in the state Archiving, and the control loop retries the write. That state is stored
+// as available, so a restart delivers the record again.
 package share
 
 import (

@@ -4,6 +4,10 @@
 //
 // [Cluster.Explain] returns the causes that the message of a failed wait shows. A [Monitor] finds
 // mistakes without a wait.
+//
+// Where possible, print what the broker has observed instead of inferring a cause. Package
+// instances does that. It prints each connection's transport.Delay, the errors in journal.Clients,
+// and the goroutines of a process. A handler gives the reason for an error with Request.Explain.
 package diagnose
 
 import (

@@ -4,6 +4,21 @@
 // context from [Runner.Limit], calls its context form, and fails the test if that returns an error.
 // A wait is woken by the change that it waits for. Only [Poll] polls, because the brokers cannot see
 // a change in a database.
+//
+// Each cluster and each scope has one Runner. A wait that blocks on a channel, such as App.Exited,
+// uses [Runner.Run]. progress.Joiners extends a wait that has passed to the processes that are
+// still starting.
+//
+// A condition runs on the control loop, so groups and transactions do not change during it.
+// Produce, Fetch and acknowledgements run on other goroutines, and can change a partition
+// meanwhile. Each condition must therefore read values that were true at the same moment:
+//   - Lag and idleness read what lowers the lag first, and all log ends last.
+//   - The states of a share group's records are read under one lock.
+//   - Fetching sees one request of each connection (ledger.Instant).
+//   - The order of records in several partitions is read again if the topic has grown, until two
+//     results agree.
+//
+// The other conditions read one value, or values that only grow.
 package wait
 
 import (

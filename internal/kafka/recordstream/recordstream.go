@@ -1,5 +1,7 @@
 // Package recordstream lets the broker decode a batch one record at a time, for which package
 // partitionlog has no public API. A batch of 1 MiB can decode to 256 MiB.
+//
+// For the same reason, package match keeps only the records that it may accept or show.
 package recordstream
 
 // Stream receives the records of partitionlog.DecodeBatch, which then appends none. Append and

@@ -1,4 +1,9 @@
 // Package release knows the API versions, features and configs of each Apache Kafka release.
+//
+// A release is a recorded profile. config.Catalog applies its differences to the tables of 4.3, the
+// default. Package wire has the versions of the newest release. State machines do not import this
+// package, because their configs select the rules. A rule that needs no public field is in
+// groupcontrol.Store.
 package release
 
 import (

@@ -6,6 +6,11 @@
 // at work, each tick waits in real time, and the next one is due after the time that it has waited.
 //
 // The functions that control the clock do nothing in a testing/synctest bubble, which has its own.
+//
+// This is the only package that knows whether time is virtual, so it also has the rules for dates
+// in a bubble. It depends on the runtime's internals; add no further use of them. The folder
+// watchdog is a separate package, because it must be initialized before package os. overlap.go of
+// package transport keeps kafka-go from spinning on this clock.
 package faketime
 
 import (

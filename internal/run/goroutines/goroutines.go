@@ -1,5 +1,10 @@
 // Package goroutines finds where the goroutines of one function call are in the user's code. It marks
 // them with a profiler label, which each new goroutine inherits from the one that starts it.
+//
+// Go cannot kill a goroutine, so a crashed function is ended through its dials. Process.DialContext
+// gives the goroutines of franz-go and kafka-go an error that they do not retry. This package
+// recognizes them by their stack. It also reads a goroutine's profiler labels from the runtime,
+// which is the project's only use of go:linkname.
 package goroutines
 
 import (

@@ -1,6 +1,9 @@
 // Package api implements the HTTP API that openapi.yaml specifies. It reaches the broker through
 // the public API of package fakekafka and through package core. Access control is the job of
 // package guard.
+//
+// The assertions are those of the Go API. A handler passes a testing.TB that records the failure,
+// and core.Remote gives it the request's timeout.
 package api
 
 import (

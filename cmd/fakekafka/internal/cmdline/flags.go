@@ -1,5 +1,21 @@
 // Package cmdline defines the flags that the subcommands share. [Flags.Clusters] resolves them, and
 // the files that they name, to the configuration of each cluster.
+//
+// Every source of settings fills a clusterspec.Spec, in which each setting keeps its source for
+// error messages. For example, KAFKA_CFG_NUM_PARTITIONS=3 takes this path under -env:
+//
+//  1. dockerimage.Variables.Settings maps the variable to num.partitions, by its vendor's prefixes
+//     and aliases.
+//  2. settings.Set.AddContainer stores it over the value of -config-file. A later -config replaces
+//     it.
+//  3. Set.Describe reads the key stores and JAAS files that settings name, and logs the settings
+//     without effect. It puts the others into a Spec.
+//  4. Flags.Clusters merges the flags over that Spec, validates it and returns a server.Config.
+//  5. server.Start calls Spec.Options, which returns fakekafka.Config("num.partitions", "3").
+//
+// Package dockerimage owns the images' variables and the vendors' defaults, which Compose, our
+// image and the Testcontainers packages share. Package listener owns the syntax of listeners, and
+// package config lists the harmless settings.
 package cmdline
 
 import (

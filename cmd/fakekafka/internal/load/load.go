@@ -1,4 +1,8 @@
 // Package load produces the records of -load when a cluster starts.
+//
+// A load is all or nothing. Package jsonl parses the files as a stream, and this package keeps the
+// records in a compact spool. The loader of package fakekafka validates every batch before it
+// appends one.
 package load
 
 import (

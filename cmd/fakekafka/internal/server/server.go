@@ -1,5 +1,8 @@
 // Package server runs one cluster of the command with its schema registry, its web page and its log.
 // It owns their start, reset and close.
+//
+// A reset replaces the cluster with a new one that has the same ports and CA; see
+// core.Cluster.Successor.
 package server
 
 import (
