@@ -281,7 +281,7 @@ func (a *App) Err() error { return a.s.Err() }
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
-	}), diagnose.Wait{For: diagnose.Nothing, Process: a.k.Name(a.name)}, nil)
+	}), diagnose.Wait{For: diagnose.ProcessesOnly, Process: a.k.Name(a.name)}, nil)
 }
 
 func (a *App) exited(ctx context.Context) error {

@@ -54,7 +54,7 @@ func (a *App) state() diagnose.Process {
 
 // describe returns the lines about the application's present state.
 func (a *App) describe() string {
-	w := diagnose.Wait{For: diagnose.Nothing, Process: a.k.Name(a.name), Unfinished: true}
+	w := diagnose.Wait{For: diagnose.ProcessesOnly, Process: a.k.Name(a.name), Unfinished: true}
 	_, _, state := a.k.diagnoseWait(w, nil).Explain(w)
 	return state.String()
 }

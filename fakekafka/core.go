@@ -59,7 +59,7 @@ func (t clusterTest) Report(call string, err error) error {
 func (t clusterTest) Within(tb testing.TB, block func(context.Context) error) {
 	tb.Helper()
 	t.k.await(tb, "", func(ctx context.Context) error {
-		return t.k.withCauses(t.k.waits.Run(ctx, func() error { return block(ctx) }), diagnose.Wait{For: diagnose.Nothing}, nil)
+		return t.k.withCauses(t.k.waits.Run(ctx, func() error { return block(ctx) }), diagnose.Wait{For: diagnose.ProcessesOnly}, nil)
 	})
 }
 

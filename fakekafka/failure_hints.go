@@ -90,7 +90,7 @@ func (k *Cluster) explainWait(err error, w diagnose.Wait) error {
 
 // explain is explainWait for an error that only the end of a process can explain.
 func (k *Cluster) explain(err error) error {
-	return k.explainWait(err, diagnose.Wait{For: diagnose.Nothing})
+	return k.explainWait(err, diagnose.Wait{For: diagnose.ProcessesOnly})
 }
 
 // explainBlocked is explainWait with the call's own hints and the causes that concern every wait.
@@ -109,7 +109,7 @@ func (g *Group) explain(err error, w diagnose.Wait, hints ...string) error {
 	if g.k.IsReal() || g.k.core.Options.Harness != nil {
 		return g.k.withCauses(fmt.Errorf("%s: %w", name, err), w, g.topics())
 	}
-	if w.For != diagnose.Other && g.k.core.Backend.CheckOpen() == nil {
+	if w.For != diagnose.General && g.k.core.Backend.CheckOpen() == nil {
 		if unmet := g.k.diagnose().Group(g.id).UnmetExpectation(); unmet != "" {
 			name += ": " + unmet
 		}

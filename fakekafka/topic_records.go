@@ -122,7 +122,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search.Diff()))
 		w := diagnose.Wait{For: diagnose.Records}
 		if search.Final() {
-			w = diagnose.Wait{For: diagnose.Nothing, Mismatch: search.Valid()}
+			w = diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: search.Valid()}
 		}
 		tb.Fatal(t.mismatchError(want, t.explain(err, w)))
 	}
@@ -171,7 +171,7 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	case !differs:
 		return nil, t.explain(err, w)
 	case !search.Valid():
-		w.For = diagnose.Nothing
+		w.For = diagnose.ProcessesOnly
 	default:
 		w.Mismatch = search.Final()
 	}
@@ -211,7 +211,7 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
 	case unmatched != "":
 		err := fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
-		err = t.explain(err, diagnose.Wait{For: diagnose.Nothing, Mismatch: true})
+		err = t.explain(err, diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: true})
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }

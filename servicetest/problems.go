@@ -110,7 +110,7 @@ func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 	b.evidence().Explain(p, about)
 	p.Whole, p.Log = b.evidence().Rounds()+b.k.Timeline(), lastLines(b.t.Tail(p.Instance))
 	if p.State == nil {
-		w := diagnose.Wait{For: diagnose.Nothing, Group: b.service.Group, Process: p.Instance, Unfinished: true}
+		w := diagnose.Wait{For: diagnose.ProcessesOnly, Group: b.service.Group, Process: p.Instance, Unfinished: true}
 		_, _, state := b.diagnose(w).Explain(w)
 		p.State = state.Lines()
 	}

@@ -106,7 +106,7 @@ func longOutage(b *testbed) {
 				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, which began while the brokers were unreachable", busy, b.stopLimit),
 				Facts:    []string{fmt.Sprintf("to accept a slower stop, put a WaitLimit above %s in Service.Options", b.stopLimit)},
 			}
-			b.reportWait(p, nil, diagnose.Wait{For: diagnose.Nothing, Process: b.k.Name(busy), Unfinished: true}, nil)
+			b.reportWait(p, nil, diagnose.Wait{For: diagnose.ProcessesOnly, Process: b.k.Name(busy), Unfinished: true}, nil)
 			app.Crash()
 		}
 		<-stopped

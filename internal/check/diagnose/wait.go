@@ -18,11 +18,11 @@ type Subject int
 
 // The subjects.
 const (
-	Other   Subject = iota // such as a request, or an assertion about the past
-	Members                // a group's members, assignment or fetches
-	Commits                // the lag, commits or acknowledgements of one group or of all
-	Records                // the records of a topic
-	Nothing                // only a process that has ended can be a cause
+	General       Subject = iota // such as a request, or an assertion about the past
+	Members                      // a group's members, assignment or fetches
+	Commits                      // the lag, commits or acknowledgements of one group or of all
+	Records                      // the records of a topic
+	ProcessesOnly                // only a process that has ended can be a cause
 )
 
 // Wait describes a failed wait or assertion.
@@ -60,7 +60,7 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
 	switch {
 	case c.Closed: // the broker can no longer be inspected
-	case w.For == Nothing:
+	case w.For == ProcessesOnly:
 		state = c.state(w, nil)
 	case !c.Real:
 		events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
@@ -102,7 +102,7 @@ func (c Cluster) realTimers(w Wait) Cause {
 }
 
 func (c Cluster) state(w Wait, events []groups.Event) instances.Report {
-	isAboutThePast := (w.For == Other || w.For == Nothing) && !w.Unfinished
+	isAboutThePast := (w.For == General || w.For == ProcessesOnly) && !w.Unfinished
 	if c.Real || isAboutThePast {
 		return instances.Report{}
 	}
@@ -129,7 +129,7 @@ func virtualTimeout(isExplained bool) Cause {
 // brokerCauses returns the causes that only an embedded broker can show.
 func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 	all := c.obstacles(w, events)
-	if w.For == Other {
+	if w.For == General {
 		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
 	}
 	traces := c.Broker.ClientTraces(c.Scope)
