@@ -58,7 +58,7 @@ func franzInBubble(t *testing.T, protocol, codec string) {
 	k.Group("billing").AwaitStable(t, 2)
 	k.Group("billing").RequireBalanced(t)
 	began := time.Now()
-	time.Sleep(10 * time.Minute) // all of it heartbeats, in no time
+	time.Sleep(10 * time.Minute) // only heartbeats occur, and the sleep takes no real time
 	k.Group("billing").AwaitStable(t, 2)
 	require.Less(t, time.Since(began), 11*time.Minute)
 	two.Close()

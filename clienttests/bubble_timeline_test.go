@@ -18,9 +18,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-// Ten minutes with a real client go the same way every time: FAKEKAFKA_SCENARIOS times, or a few. Ids are random, and the order of what happens at one
-// instant is the scheduler's, so ids are left out and lines of one instant are sorted. By that order a member may be told of a rebalance in the answer of its
-// SyncGroup or when it sends it; so it counts that it was told.
+// Ten minutes with a real client produce the same timeline in every run. FAKEKAFKA_SCENARIOS sets
+// the number of runs, which is 5 by default.
+//
+// The comparison omits IDs, which are random. It sorts the lines of each instant, because the
+// scheduler decides their order. That order also decides whether a member learns of a rebalance
+// when it sends SyncGroup or in the response, so the comparison treats both cases alike.
 func TestBubbleSameTimeline(t *testing.T) {
 	long.Only(t)
 	runs := 5
@@ -67,7 +70,7 @@ func tenMinutesOfFranz(t *testing.T, protocol string) string {
 	one := worker("worker-1")
 	defer one.Close()
 	g.AwaitStable(t, 1)
-	at(61137 * time.Millisecond) // heartbeats are at other instants
+	at(61137 * time.Millisecond) // does not coincide with a heartbeat
 	two := worker("worker-2")
 	defer two.Close()
 	g.AwaitStable(t, 2)
@@ -88,7 +91,7 @@ var (
 	instant = regexp.MustCompile(`^\+(\S+)s `)
 )
 
-// sortedInstants leaves ids out of a timeline and sorts the lines of each instant.
+// sortedInstants removes the IDs from a timeline and sorts the lines of each instant.
 func sortedInstants(timeline string) string {
 	var lines []string
 	for _, line := range strings.Split(timeline, "\n") {

@@ -94,7 +94,7 @@ func (confluent) consume(ctx context.Context, addr, topic, group string, members
 		if err == nil {
 			_, err = c.Commit()
 			if ke := (kafka.Error{}); errors.As(err, &ke) && ke.Code() == kafka.ErrNoOffset {
-				err = nil // the timer of enable.auto.commit was first
+				err = nil // the auto-commit timer has already committed
 			}
 		}
 		return errors.Join(err, c.Close())

@@ -11,21 +11,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// What an operator does with kadm, step by step.
+// TestFranzAdmin performs an operator's usual tasks with kadm.
 func TestFranzAdmin(t *testing.T) {
 	t.Parallel()
 	b := broker(t)
 	topic, group := b.topic(t, "audit"), b.group(t, "auditors")
 	ctx, adm := b.ctx, b.adm
 
-	// The cluster.
+	// Describe the cluster.
 	meta, err := adm.BrokerMetadata(ctx)
 	require.NoError(t, err)
 	require.NotEmpty(t, meta.Brokers)
 	require.NotEmpty(t, meta.Cluster)
 	require.Contains(t, meta.Brokers.NodeIDs(), meta.Controller)
 
-	// A topic.
+	// Create a topic.
 	compact, lz4 := "compact", "lz4"
 	configs := map[string]*string{"cleanup.policy": &compact, "compression.type": &lz4}
 	_, err = adm.ValidateCreateTopics(ctx, 3, 1, configs, topic)
@@ -66,7 +66,7 @@ func TestFranzAdmin(t *testing.T) {
 	require.Equal(t, "604800000", values["retention.ms"])
 	require.Equal(t, kmsg.ConfigSourceDefaultConfig, sources["retention.ms"])
 
-	// Its offsets.
+	// List the topic's offsets.
 	base := time.Now().Add(-time.Minute).UnixMilli()
 	producer, err := kgo.NewClient(kgo.SeedBrokers(b.addr), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	require.NoError(t, err)
@@ -92,7 +92,7 @@ func TestFranzAdmin(t *testing.T) {
 	require.Equal(t, []int64{0, 5, 0}, at(adm.ListEndOffsets(ctx, topic)))
 	require.Equal(t, []int64{0, 3, 0}, at(adm.ListOffsetsAfterMilli(ctx, base+201, topic)), "kadm answers the end where no record is so late")
 
-	// A group that has offsets and no members.
+	// Manage a group that has offsets but no members.
 	offsets := kadm.Offsets{}
 	offsets.Add(kadm.Offset{Topic: topic, Partition: 1, At: 4, LeaderEpoch: 0, Metadata: "by hand"})
 	require.NoError(t, adm.CommitAllOffsets(ctx, group, offsets))
@@ -111,7 +111,7 @@ func TestFranzAdmin(t *testing.T) {
 	require.Equal(t, "Empty", details[group].State)
 	require.Empty(t, details[group].Members)
 
-	// The end of the topic.
+	// Delete the topic.
 	deleted, err := adm.DeleteTopic(ctx, topic)
 	require.NoError(t, err)
 	require.NoError(t, deleted.Err)

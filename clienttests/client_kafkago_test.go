@@ -21,7 +21,7 @@ func (segmentio) emptyIsNull() {}
 var kafkaGoCodecs = map[string]compress.Compression{"snappy": compress.Snappy, "lz4": compress.Lz4}
 
 func (segmentio) create(ctx context.Context, addr, topic string, partitions int) error {
-	transport := &kafka.Transport{} // the default one keeps its connections when all that used it are closed
+	transport := &kafka.Transport{} // the default transport keeps connections after its users close
 	defer transport.CloseIdleConnections()
 	cl := &kafka.Client{Addr: kafka.TCP(addr), Transport: transport}
 	resp, err := cl.CreateTopics(ctx, &kafka.CreateTopicsRequest{
@@ -34,8 +34,8 @@ func (segmentio) create(ctx context.Context, addr, topic string, partitions int)
 }
 
 func (segmentio) produce(ctx context.Context, addr, topic, codec string, recs []record) error {
-	// Its defaults send without waiting for an answer, to partitions in turn:
-	// neither loss nor the order of a key could be told.
+	// By default, a Writer uses acks=0 and round-robin partitioning. The test could then check
+	// neither for lost records nor for the order within a key.
 	transport := &kafka.Transport{}
 	defer transport.CloseIdleConnections()
 	w := &kafka.Writer{
@@ -57,7 +57,7 @@ func (segmentio) consume(ctx context.Context, addr, topic, group string, members
 	return gather(ctx, members, n, func(stop context.Context, _ int, deliver func(delivery)) error {
 		r := kafka.NewReader(kafka.ReaderConfig{
 			Brokers: []string{addr}, Topic: topic, GroupID: group,
-			MaxWait: 500 * time.Millisecond, // Close waits for the fetch under way; the default is 10 s
+			MaxWait: 500 * time.Millisecond, // Close waits for the fetch in flight; the default is 10 s
 		})
 		var last []kafka.Message
 		for {

@@ -29,7 +29,8 @@ func javaStory(t *testing.T, mavenArgs ...string) program {
 	}}
 }
 
-// compiled compiles a class of the folder java, and returns that folder's copy and the class path.
+// compiled compiles a class in the folder java. It returns the cached copy of that folder, and the
+// class path.
 func compiled(t testing.TB, class string, mavenArgs ...string) (dir, path string) {
 	t.Helper()
 	need(t, "java", "-version")
@@ -82,9 +83,8 @@ func need(t testing.TB, name string, args ...string) string {
 // workingCommands holds the results of need, because each check starts a JVM or an interpreter.
 var workingCommands sync.Map
 
-// prepared returns a folder outside the checkout with a copy of the program's
-// sources and what the command fetched there. A later run with the
-// same sources finds it ready.
+// prepared copies a program's sources to a folder outside the checkout, runs the command there, and
+// returns the folder. Later runs with the same sources and command reuse it.
 func prepared(t testing.TB, name string, command ...string) string {
 	t.Helper()
 	cache, err := os.UserCacheDir()
@@ -122,15 +122,15 @@ func prepared(t testing.TB, name string, command ...string) string {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%s needs packages that %q could not bring: %v\n%s", t.Name(), strings.Join(command, " "), err, out)
 	}
-	if err := os.Rename(dir, ready); err != nil { // a run beside this one may have been first
+	if err := os.Rename(dir, ready); err != nil { // a concurrent run may have created it first
 		_, there := os.Stat(ready)
 		require.NoError(t, there, "%v", err)
 	}
 	return ready
 }
 
-// A program is a client in another language: argv and the steps' arguments,
-// run in dir.
+// A program is a client in another language. Each step runs argv in dir, with the step's arguments
+// appended.
 type program struct {
 	dir  string
 	argv []string

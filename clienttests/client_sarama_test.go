@@ -27,7 +27,7 @@ func (shopify) create(_ context.Context, addr, topic string, partitions int) err
 
 func (shopify) produce(_ context.Context, addr, topic, codec string, recs []record) error {
 	conf := sarama.NewConfig()
-	conf.Producer.Return.Successes = true // a SyncProducer must have it
+	conf.Producer.Return.Successes = true // a SyncProducer requires it
 	conf.Producer.Compression = saramaCodecs[codec]
 	p, err := sarama.NewSyncProducer([]string{addr}, conf)
 	if err != nil {

@@ -15,7 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// streamsApp runs Streams.java. Its worker's records are what its instances have said, such as "running first".
+// streamsApp runs Streams.java. Its worker receives the instances' status messages, such as
+// "running first", as records.
 type streamsApp struct {
 	*worker
 	in io.Writer
@@ -47,7 +48,7 @@ func startStreams(t *testing.T, args ...string) *streamsApp {
 	return a
 }
 
-// do gives a command and waits until the application has said what it is to say then, once more than before.
+// do sends a command and waits for a new occurrence of the expected status message.
 func (a *streamsApp) do(ctx context.Context, command, answer string) error {
 	before := a.received(answer)
 	if _, err := io.WriteString(a.in, command+"\n"); err != nil {
@@ -56,8 +57,8 @@ func (a *streamsApp) do(ctx context.Context, command, answer string) error {
 	return await(ctx, answer, func() bool { return a.received(answer) > before }, a.worker)
 }
 
-// TestKafkaStreams counts words with Kafka Streams, exactly once, while the application goes from one instance to two and back: each word's counts must come
-// out one after the other, none twice and none left out.
+// TestKafkaStreams counts words exactly once while a Kafka Streams application scales from one
+// instance to two and back. Each word's counts must be consecutive, without duplicates or gaps.
 func TestKafkaStreams(t *testing.T) {
 	t.Parallel()
 	const words, each, parts = 20, 50, 4
@@ -76,7 +77,7 @@ func TestKafkaStreams(t *testing.T) {
 	require.NoError(t, err)
 	defer cl.Close()
 	counted := map[string]int{}
-	// count sends each word so often and waits until all of them are counted.
+	// count sends each word the given number of times, and waits until all are counted.
 	count := func(times int, meanwhile func()) {
 		t.Helper()
 		for n := range words * times {

@@ -15,8 +15,9 @@ import (
 
 // A transactor is a client library's transactional producer.
 type transactor interface {
-	// transact opens a producer of the transactional id and makes each round one transaction: its records go to the topic, the group's
-	// offset of the topic source's partition 0 with them, and it is committed or aborted.
+	// transact opens a producer with the transactional ID and runs one transaction per round. Each
+	// transaction writes the round's records to topic, and the group's offset for partition 0 of
+	// source. It then commits or aborts, as the round specifies.
 	transact(ctx context.Context, addr, id, topic, source, group string, rounds []round) error
 }
 
@@ -28,7 +29,8 @@ type round struct {
 
 func TestSaramaTransactions(t *testing.T) { transactions(t, shopify{}) }
 
-// transactions sends rounds of which each third is aborted: its records and offsets must not show.
+// transactions aborts every third transaction. The records and offsets of the aborted transactions
+// must not be visible.
 func transactions(t *testing.T, c transactor) {
 	t.Parallel()
 	b := broker(t)
@@ -54,7 +56,8 @@ func transactions(t *testing.T, c transactor) {
 	require.Equal(t, map[int32]int64{0: 80}, b.committed(t, group, source))
 }
 
-// withoutGaps numbers the deliveries anew: markers and aborted records take offsets that a reader doesn't see.
+// withoutGaps renumbers the deliveries consecutively. Markers and aborted records use offsets that
+// a consumer does not see.
 func withoutGaps(ds []delivery) []delivery {
 	for i := range ds {
 		ds[i].Offset = int64(i)
@@ -62,7 +65,8 @@ func withoutGaps(ds []delivery) []delivery {
 	return ds
 }
 
-// readAll reads n records of a topic of one partition, and sees that no more come.
+// readAll reads n records from a topic with one partition. It then keeps polling briefly, so that
+// the result includes any extra records.
 func readAll(t *testing.T, b *env, topic string, n int, level kgo.IsolationLevel) (got []delivery) {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(b.addr), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(level), kgo.FetchMaxWait(100*time.Millisecond))
@@ -84,7 +88,7 @@ func readAll(t *testing.T, b *env, topic string, n int, level kgo.IsolationLevel
 func (shopify) transact(_ context.Context, addr, id, topic, source, group string, rounds []round) error {
 	conf := sarama.NewConfig()
 	conf.Producer.Return.Successes = true
-	conf.Producer.RequiredAcks = sarama.WaitForAll // this and the next two: a transactional producer must have them
+	conf.Producer.RequiredAcks = sarama.WaitForAll // transactions require this and the next two settings
 	conf.Producer.Idempotent = true
 	conf.Net.MaxOpenRequests = 1
 	conf.Producer.Transaction.ID = id
@@ -115,7 +119,8 @@ func (shopify) transact(_ context.Context, addr, id, topic, source, group string
 	return nil
 }
 
-// What kgo's users do: read a topic, write another, exactly once. Each third transaction is aborted and its orders are taken again.
+// TestFranzTransactions copies one topic to another exactly once, as a typical kgo application
+// does. Every third transaction is aborted, and its orders are consumed again.
 func TestFranzTransactions(t *testing.T) {
 	t.Parallel()
 	b := broker(t)
@@ -149,7 +154,7 @@ func TestFranzTransactions(t *testing.T) {
 		fs.EachRecord(func(r *kgo.Record) {
 			s.Produce(b.ctx, &kgo.Record{Topic: bookings, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp}, nil)
 		})
-		require.NoError(t, s.Client().Flush(b.ctx)) // an abort drops what is not sent yet
+		require.NoError(t, s.Client().Flush(b.ctx)) // an abort drops unsent records
 		commit := kgo.TransactionEndTry(n%3 != 2)
 		done, err := s.End(b.ctx, commit)
 		require.NoError(t, err)
@@ -170,7 +175,7 @@ func TestFranzTransactions(t *testing.T) {
 	ends.Each(func(o kadm.ListedOffset) { want[o.Partition] = o.Offset })
 	require.Equal(t, want, b.committed(t, group, orders))
 
-	// Who comes with the same id takes over; the one before can write no more.
+	// A new producer with the same transactional ID fences the previous one.
 	heir, err := kgo.NewClient(kgo.SeedBrokers(b.addr), kgo.TransactionalID(id))
 	require.NoError(t, err)
 	defer heir.Close()

@@ -12,8 +12,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// A producer that commits one transaction after another loses none to a skip, in either version of
-// the transaction protocol. A stuck transaction keeps each skip waiting, so several begin during it.
+// FastForward aborts no transaction of a producer that commits continuously, in either version of
+// the transaction protocol. A stuck transaction keeps each FastForward waiting, so several
+// transactions begin during the call.
 func TestFastForwardSparesContinuousTransactions(t *testing.T) {
 	for name, versions := range map[string]*kversion.Versions{"explicit adds": kversion.V3_7_0(), "KIP-890": kversion.Stable()} {
 		t.Run(name, func(t *testing.T) {

@@ -32,8 +32,8 @@ func (s rdStrategy) launch(t *testing.T, target fakekafka.Target, m memberSpec, 
 	return w.repeatUntilClosed(func(context.Context) error { c.Poll(10); return nil }, c.Close)
 }
 
-// These callbacks do their work before the assignment changes, which confluent-kafka-go then does
-// for them.
+// The callbacks of these clients do their work before the assignment changes. confluent-kafka-go
+// applies the change after they return.
 func librdkafkaSlowCallbackClients() (clients []matrixClient) {
 	for _, s := range rdStrategies {
 		launch := func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {

@@ -18,9 +18,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-// TestChaos: consumers come, go, crash and are thrown out while brokers restart, leaders and the coordinator move and fetch sessions are forgotten. What was
-// acknowledged is in the log once, in order, and was consumed at least once; no partition had two owners. FAKEKAFKA_CHAOS says how long
-// (default 2s).
+// TestChaos lets consumers join, leave, crash and be evicted. Meanwhile, brokers restart, leaders
+// and the coordinator move, and fetch sessions are evicted.
+//
+// Each acknowledged record must be in the log once and in order, and must be consumed at least
+// once. No partition may have two owners. FAKEKAFKA_CHAOS sets the duration, which is 2s by
+// default.
 func TestChaos(t *testing.T) {
 	long.Only(t)
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
@@ -103,12 +106,13 @@ func chaos(t *testing.T, long time.Duration, seed uint64, opts []kgo.Opt) {
 				}
 			}
 		}
-		time.Sleep(time.Duration(r.IntN(40)) * time.Millisecond) // the dose, not a wait for anything
+		time.Sleep(time.Duration(r.IntN(40)) * time.Millisecond) // paces the faults
 	}
 	for _, w := range temps {
 		crew.Go(w.leave)
 	}
-	require.NoError(t, k.FastForward(time.Minute)) // those that crashed are members until their sessions end, and hold up rebalances
+	// Crashed consumers stay in the group and block rebalances until their sessions expire.
+	require.NoError(t, k.FastForward(time.Minute))
 	cancel()
 	n := <-sent
 	crew.Wait()
@@ -118,12 +122,13 @@ func chaos(t *testing.T, long time.Duration, seed uint64, opts []kgo.Opt) {
 	defer over()
 	crew.Go(func() { last.work(end, seen) })
 	stay.cl.Close()
-	require.NoError(t, k.FastForward(time.Minute)) // as did those that were closed while they joined: they didn't know yet as whom
-	g.AwaitStable(t, 1)                            // who owns nothing yet lags behind nothing
+	// Consumers that were closed during a join also stay, because they had no member ID yet.
+	require.NoError(t, k.FastForward(time.Minute))
+	g.AwaitStable(t, 1) // the lag is 0 until the member owns partitions
 	g.AwaitLag(t, 0)
 	over()
 	for _, w := range crashed {
-		w.cutOff(false) // the client would try to leave for as long as its session lasts
+		w.cutOff(false) // otherwise the client tries to leave until its session expires
 		crew.Go(w.leave)
 	}
 	crew.Wait()
@@ -150,7 +155,8 @@ func chaos(t *testing.T, long time.Duration, seed uint64, opts []kgo.Opt) {
 	t.Logf("%d records, consumed %d times", n, seen.all())
 }
 
-// produceUntil sends 0, 1, 2, ... and answers how many; each has been acknowledged.
+// produceUntil sends the values 0, 1, 2 and so on until stop ends. It returns the number of
+// records, all of which were acknowledged.
 func produceUntil(t *testing.T, stop context.Context, k *fakekafka.Cluster) int {
 	cl, err := kgo.NewClient(append(quick(k), kgo.ClientID("producer"), kgo.DefaultProduceTopic("orders"))...)
 	if err != nil {
@@ -170,12 +176,12 @@ func produceUntil(t *testing.T, stop context.Context, k *fakekafka.Cluster) int 
 			t.Errorf("produce: %v", err)
 		}
 		cancel()
-		time.Sleep(time.Millisecond) // the dose
+		time.Sleep(time.Millisecond) // limits the rate
 	}
 	return n
 }
 
-// quick are options of a client that doesn't wait long before it tries again.
+// quick returns client options with short retry delays.
 func quick(k *fakekafka.Cluster) []kgo.Opt {
 	return []kgo.Opt{
 		kgo.SeedBrokers(k.Addrs()...), kgo.MetadataMinAge(10 * time.Millisecond),
@@ -249,7 +255,8 @@ func (w *consumer) dial(ctx context.Context, network, addr string) (net.Conn, er
 	return nc, nil
 }
 
-// cutOff makes it vanish from the network, as when its process crashes: it neither commits nor says goodbye.
+// cutOff disconnects the consumer as a crash would, so it can neither commit nor leave the group.
+// It can connect again only if gone is false.
 func (w *consumer) cutOff(gone bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -266,10 +273,12 @@ func (w *consumer) work(stop context.Context, seen *ledger) {
 	for w.ctx.Err() == nil {
 		fs := w.cl.PollFetches(w.ctx)
 		if w.ctx.Err() != nil {
-			return // kgo may have counted records as polled that it didn't hand out: they must not be committed
+			// kgo may have marked records as polled without returning them. They must not be
+			// committed.
+			return
 		}
 		fs.EachRecord(func(r *kgo.Record) { seen.note(string(r.Value)) })
-		_ = w.cl.CommitUncommittedOffsets(w.ctx) // what isn't committed comes again
+		_ = w.cl.CommitUncommittedOffsets(w.ctx) // uncommitted records are redelivered
 	}
 }
 

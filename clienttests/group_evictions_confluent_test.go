@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// librdkafka asks for no session, so there is none to lose; its fetches are all full.
+// librdkafka uses no fetch sessions, so evictions do not affect it and all its fetches are full.
 func TestEvictionsConfluent(t *testing.T) {
 	t.Parallel()
 	stats := evictions(t, confluent{}, "rdkafka")

@@ -12,8 +12,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-// A broker may forget a fetch session at any time. The client finds out by FETCH_SESSION_ID_NOT_FOUND and begins anew, and its
-// user must not notice: no record lost, none twice.
+// A broker may evict a fetch session at any time. The client then gets FETCH_SESSION_ID_NOT_FOUND
+// and opens a new session. The application must see no lost or duplicate records.
 
 func TestEvictionsFranz(t *testing.T) {
 	long.Only(t)
@@ -23,7 +23,7 @@ func TestEvictionsFranz(t *testing.T) {
 	require.Positive(t, stats.Incremental)
 }
 
-// sarama asks for no session, so there is none to lose; its fetches are all full.
+// sarama uses no fetch sessions, so evictions do not affect it and all its fetches are full.
 func TestEvictionsSarama(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
@@ -31,7 +31,8 @@ func TestEvictionsSarama(t *testing.T) {
 	require.Positive(t, stats.Full)
 }
 
-// evictions consumes while all sessions are forgotten again and again, and returns how the client's fetches were answered.
+// evictions consumes records while it repeatedly evicts all fetch sessions. It returns the client's
+// fetch statistics.
 func evictions(t *testing.T, c client, clientID string) fetchsession.ClientStats {
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
 		t.Skip("a real broker can't be told to forget its fetch sessions")

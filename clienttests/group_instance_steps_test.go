@@ -23,8 +23,8 @@ import (
 
 // service is a supervised process with franz-go members, which have the client IDs "0", "1" and so on.
 type service struct {
-	order []int         // in which it starts and closes its members; by default it has one
-	delay time.Duration // before it starts or closes each
+	order []int         // the order of starting and closing the members; by default, one member
+	delay time.Duration // before each member starts or closes
 	opts  []kgo.Opt
 	// assigned receives the partitions of "orders" that a member gets.
 	assigned func(member int, partitions []int32)
@@ -288,7 +288,7 @@ func TestFailuresExplainMistakesWithAnInstance(t *testing.T) {
 	})
 }
 
-// ExpectMembers has no limit, so that of the wait after it applies.
+// ExpectMembers has no time limit, so the limit of the next wait applies.
 func TestUnusedProcessLeavesAnyWaitHalfOfItsTime(t *testing.T) {
 	t.Parallel()
 	inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
@@ -319,7 +319,8 @@ func TestProcessOfAnotherGroupDelaysNoClient(t *testing.T) {
 	})
 }
 
-// The features that a test of instances uses, all at once. Each instance has two members in each of two groups.
+// This test combines the features that tests of instances use. Each instance has two members in
+// each of two groups.
 func TestInstancesOfTwoGroupsInASecureScope(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// stateTest is one Java consumer of a KIP-848 group with a broker of its own, both steered by the test.
+// stateTest controls one Java consumer in a KIP-848 group, and a dedicated broker.
 type stateTest struct {
 	*testing.T
 	ctx context.Context
@@ -22,7 +22,8 @@ type stateTest struct {
 	m   *javaMember
 }
 
-// TestJavaStates brings the Java consumer into each of its ten states and has it stand there, or pass, while the test looks.
+// TestJavaStates drives the Java consumer into each of its ten member states. It checks each state
+// while the consumer is in it, or after the consumer has passed through it.
 func TestJavaStates(t *testing.T) {
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
 		t.Skip("a real broker can't be steered")
@@ -42,8 +43,9 @@ func TestJavaStates(t *testing.T) {
 	}
 }
 
-// join starts the consumer and holds its first heartbeat, until it has the metadata of the topic: without it, it would go through RECONCILING and ACKNOWLEDGING
-// once with each answer, with nothing. It is closed with the test, before the broker.
+// join starts the consumer, holds its first heartbeat, and waits until it has the topic's metadata.
+// Without the metadata, each response would take it through RECONCILING and ACKNOWLEDGING with no
+// partitions. At the end of the test, the consumer closes before the broker.
 func (s *stateTest) join(settings ...string) *fakekafka.Hold {
 	s.Helper()
 	hold := s.g.Hold(fakekafka.Join)
@@ -56,7 +58,7 @@ func (s *stateTest) join(settings ...string) *fakekafka.Hold {
 	return hold
 }
 
-// came waits until the consumer's states, from the first on, end with these.
+// came waits until the consumer's state history ends with these states.
 func (s *stateTest) came(states ...string) {
 	s.Helper()
 	require.NoError(s, s.m.until(s.ctx, fmt.Sprint("the states ", states), func() bool {
@@ -65,7 +67,7 @@ func (s *stateTest) came(states ...string) {
 	}))
 }
 
-// passed waits until the consumer has gone through these states, one after the other, wherever it is now.
+// passed waits until the consumer's state history contains these states consecutively.
 func (s *stateTest) passed(states ...string) {
 	s.Helper()
 	require.NoError(s, s.m.until(s.ctx, fmt.Sprint("having passed the states ", states), func() bool {
@@ -78,13 +80,13 @@ func (s *stateTest) passed(states ...string) {
 	}))
 }
 
-// owns waits until the consumer was told so many partitions.
+// owns waits until the consumer's callbacks have reported n partitions.
 func (s *stateTest) owns(n int) {
 	s.Helper()
 	require.NoError(s, s.m.until(s.ctx, fmt.Sprint(n, " partitions"), func() bool { return s.m.owned == n }))
 }
 
-// joined starts the consumer and waits until it has everything.
+// joined starts the consumer and waits until it is stable with all partitions.
 func (s *stateTest) joined(settings ...string) {
 	s.Helper()
 	s.join(settings...).Release()
@@ -93,7 +95,7 @@ func (s *stateTest) joined(settings ...string) {
 	s.came("JOINING", "RECONCILING", "ACKNOWLEDGING", "STABLE")
 }
 
-// second lets a scripted member come, for which the consumer has to give up two partitions.
+// second adds a scripted member, which makes the consumer give up two partitions.
 func (s *stateTest) second() {
 	s.k.Join(s.g.ID(), fakekafka.Member{ClientID: "second", Topics: []string{"orders"}, Protocol: fakekafka.Consumer})
 }
@@ -118,7 +120,8 @@ func joining(s *stateTest) {
 	s.g.AwaitStable(s, 1)
 }
 
-// Before it gives partitions up the consumer commits, and it stays in this state while that takes.
+// The consumer commits before it gives up partitions, and stays in RECONCILING until the commit
+// completes.
 func reconciling(s *stateTest) {
 	s.joined()
 	require.NoError(s, s.k.Topic("orders").Produce(fakekafka.KV("a", "1"), fakekafka.KV("b", "2")))
@@ -134,7 +137,7 @@ func reconciling(s *stateTest) {
 	s.owns(2)
 }
 
-// The consumer counts an acknowledgement as done when it sends it.
+// The consumer leaves ACKNOWLEDGING as soon as it has sent the acknowledgement.
 func acknowledging(s *stateTest) {
 	s.joined()
 	hold := s.g.Hold(fakekafka.RevokeAck)
@@ -172,8 +175,8 @@ func prepareLeaving(s *stateTest) {
 	s.g.AwaitStable(s, 0)
 }
 
-// A heartbeat of the consumer's is not answered, so what it says next, that it leaves, doesn't reach the broker. It doesn't wait for that: how long it shows
-// LEAVING is up to its threads.
+// A held heartbeat keeps the consumer's next heartbeat, the leave, from reaching the broker. The
+// consumer does not wait for the response, so its threads decide how long it stays in LEAVING.
 func leaving(s *stateTest) {
 	s.joined()
 	hold := s.g.Hold(fakekafka.Beat)
@@ -187,14 +190,16 @@ func leaving(s *stateTest) {
 	s.g.AwaitStable(s, 0)
 }
 
-// A consumer that isn't polled for max.poll.interval.ms leaves, and comes back when it is polled again.
+// A consumer that is not polled for max.poll.interval.ms leaves the group. It rejoins at the next
+// poll.
 func stale(s *stateTest) {
 	s.joined("max.poll.interval.ms=1500")
 	require.NoError(s, s.m.do(s.ctx, "stall"))
 	s.came("STABLE", "PREPARE_LEAVING", "LEAVING", "STALE")
 	s.g.AwaitStable(s, 0)
-	// It doesn't wait for what the coordinator answers to its leaving, and to the heartbeat before: were it to join amid that, it would take the old epoch for the new
-	// one. This goes by the same connection.
+	// The consumer does not wait for the responses to its leave and to the heartbeat before it. If
+	// it rejoined before they arrive, it would mistake the old epoch for the new one. This request
+	// uses the same connection, so it completes after both.
 	require.NoError(s, s.m.do(s.ctx, "committed"))
 	require.NoError(s, s.m.do(s.ctx, "go"))
 	s.came("STALE", "JOINING", "RECONCILING", "ACKNOWLEDGING", "STABLE")

@@ -15,10 +15,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-// The life of a group: its members come, go, crash, are restarted one after the other, and its coordinator moves, while a
-// producer sends. Whatever happens, no partition has two owners, and every record reaches a member.
+// In these tests, members join, leave, crash and restart one by one, and the coordinator moves,
+// while a producer sends records. No partition may ever have two owners, and every record must
+// reach a member.
 
-// lifeKind starts a member of one client in one protocol. A topic that begins with ^ is a regular expression.
+// lifeKind starts members with one client library and protocol. A topic that begins with ^ is a
+// regular expression.
 type lifeKind struct {
 	name     string
 	protocol fakekafka.Protocol
@@ -38,14 +40,14 @@ func franzLife(opts ...kgo.Opt) func(addr, group, topic, clientID, instanceID st
 		if instanceID != "" {
 			all = append(all, kgo.InstanceID(instanceID))
 		}
-		if topic[0] == '^' { // it looks for new topics when it refreshes its metadata
+		if topic[0] == '^' { // the client finds new topics when it refreshes its metadata
 			all = append(all, kgo.ConsumeRegex(), kgo.MetadataMinAge(50*time.Millisecond), kgo.MetadataMaxAge(100*time.Millisecond))
 		}
 		return franzWorker(all...)(addr, group, topic)
 	}
 }
 
-// life is a group whose members come and go.
+// life is the fixture of a lifecycle test: a cluster, a group and the group's members.
 type life struct {
 	*testing.T
 	ctx     context.Context
@@ -53,7 +55,7 @@ type life struct {
 	k       *fakekafka.Cluster
 	g       *fakekafka.Group
 	topic   string
-	members map[string]*worker // by client id
+	members map[string]*worker // by client ID
 	gone    []*worker
 	static  bool
 	zombie  string // a member that may commit partitions that it has lost
@@ -80,7 +82,7 @@ func newLife(t *testing.T, kind lifeKind, topic string) *life {
 	return l
 }
 
-// join lets members come, and waits until the group has settled.
+// join starts members and waits until the group has settled.
 func (l *life) join(names ...string) {
 	l.Helper()
 	for _, name := range names {
@@ -110,7 +112,7 @@ func (l *life) settled(n int) {
 	l.g.RequireBalanced(l)
 }
 
-// during runs a story while a producer sends, and then looks at what became of the records.
+// during runs a scenario while a producer sends records. It then checks that none was lost.
 func (l *life) during(story func()) {
 	l.Helper()
 	stop := make(chan struct{})
@@ -161,7 +163,8 @@ func TestGroupLife(t *testing.T) {
 			t.Run("crash", func(t *testing.T) { crash(newLife(t, kind, "orders-eu")) })
 			t.Run("rolling restart", func(t *testing.T) { rollingRestart(newLife(t, kind, "orders-eu")) })
 			t.Run("rolling restart of static members", func(t *testing.T) { staticRestart(newLife(t, kind, "orders-eu")) })
-			if kind.name == "librdkafka KIP-848" { // it waits a second for the answer of a heartbeat, others at least ten
+			// This client's heartbeat times out after one second. The others wait at least ten.
+			if kind.name == "librdkafka KIP-848" {
 				t.Run("late answer", func(t *testing.T) { lateAnswer(newLife(t, kind, "orders-eu")) })
 			}
 			t.Run("regular expression", func(t *testing.T) { regularExpression(newLife(t, kind, "^orders-.*")) })
@@ -185,8 +188,9 @@ func scale(l *life) {
 	})
 }
 
-// lateAnswer keeps the answer that tells a member to give partitions up until its client has given the heartbeat up, as a machine does that is busy with
-// other things. Its next heartbeat, by another connection, is told.
+// lateAnswer holds the heartbeat response that revokes a member's partitions until the client times
+// out, as can happen on a busy machine. The member must learn of the revocation from its next
+// heartbeat, which uses a new connection.
 func lateAnswer(l *life) {
 	l.during(func() {
 		l.join("worker-1")
@@ -206,7 +210,7 @@ func lateAnswer(l *life) {
 	})
 }
 
-// crash lets a member fall silent until its session is over, and come back as if nothing had happened.
+// crash pauses a member until its session has expired, and then resumes it.
 func crash(l *life) {
 	// If a commit is the first to fail, cooperative franz-go keeps its partitions until it has
 	// rejoined, and then commits them.
@@ -235,7 +239,8 @@ func rollingRestart(l *life) {
 	})
 }
 
-// staticRestart restarts static members: each finds its partitions again, and no other notices.
+// staticRestart restarts static members one by one. Each must get its partitions back without a
+// rebalance.
 func staticRestart(l *life) {
 	l.static = true
 	if l.kind.protocol == fakekafka.Classic {
@@ -250,7 +255,8 @@ func staticRestart(l *life) {
 			name := fmt.Sprintf("worker-%d", i+1)
 			l.leave(name)
 			l.join(name)
-			// A classic member doesn't say when it goes: the broker may learn of the restart only now.
+			// A static classic member sends no LeaveGroup, so the broker may see the restart only
+			// now.
 			l.g.AwaitAssignment(l, had)
 		}
 		require.Equal(l, epoch, l.g.State().Epoch, "no rebalance\n%s", l.g.Timeline())
@@ -266,7 +272,7 @@ func regularExpression(l *life) {
 	})
 }
 
-// ownerOf waits until somebody owns a partition.
+// ownerOf waits until a partition has an owner, and returns that owner.
 func (l *life) ownerOf(topic string, partition int32) (owner string) {
 	l.Helper()
 	require.NoError(l, (&env{}).until(l.ctx, func() error {
@@ -279,7 +285,7 @@ func (l *life) ownerOf(topic string, partition int32) (owner string) {
 	return owner
 }
 
-// coordinatorMoves restarts the coordinator in every way: the members go on at the same epoch.
+// coordinatorMoves reloads, moves and restarts the coordinator. The members must keep their epoch.
 func coordinatorMoves(l *life) {
 	l.during(func() {
 		l.join("worker-1", "worker-2", "worker-3")

@@ -28,7 +28,8 @@ func twoLibraries(t *testing.T, first, second string, opts ...fakekafka.Option) 
 	return k
 }
 
-// requireNamed requires a text among the diagnoses, and in the failure of a wait that cannot pass.
+// requireNamed requires that text appears in a diagnosis, and in the failure message of an
+// assertion that cannot pass.
 func requireNamed(t *testing.T, k *fakekafka.Cluster, text string) {
 	t.Helper()
 	hasText := func(d fakekafka.Diagnosis) bool { return strings.Contains(d.Message, text) }

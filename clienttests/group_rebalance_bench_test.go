@@ -19,13 +19,15 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// BenchmarkRebalances is a report rather than a benchmark: how long unmodified clients at default settings take to share a topic when a second
-// member comes, and when it goes. With each number of fakekafka's stands the client's own floor. Run it with
+// BenchmarkRebalances prints a report on unmodified clients with default settings. It measures how
+// long a rebalance takes when a second member joins, and when that member leaves. Beside each
+// result it shows the client's floor, which is the time that the client itself needs. Run it with
 //
 //	FAKEKAFKA_ALL_CLIENTS=1 go test -tags long -run '^$' -bench '^BenchmarkRebalances$' -benchtime 1x .
 //
-// FAKEKAFKA_ROUNDS is how many joins and leaves of each client are measured (5), FAKEKAFKA_CLIENTS a part of the names of those to measure (all). With
-// FAKEKAFKA_BOOTSTRAP it measures that broker, and no floors.
+// FAKEKAFKA_ROUNDS sets the number of joins and leaves per client, which is 5 by default.
+// FAKEKAFKA_CLIENTS selects the clients whose names contain its value. With FAKEKAFKA_BOOTSTRAP,
+// the benchmark measures that broker and omits the floors.
 func BenchmarkRebalances(b *testing.B) {
 	rounds := 5
 	if n, err := strconv.Atoi(os.Getenv("FAKEKAFKA_ROUNDS")); err == nil && n > 0 {
@@ -36,7 +38,8 @@ func BenchmarkRebalances(b *testing.B) {
 		all = rebalanceReport(b, rounds, os.Getenv("FAKEKAFKA_CLIENTS"))
 	}
 	b.ReportMetric(0, "ns/op")
-	fmt.Printf("\n%d rounds a client; medians, ms\n%s", rounds, reportTable(all, rounds)) // a benchmark's log is cut after ten lines
+	// The testing package truncates a benchmark's log after ten lines, so print the table directly.
+	fmt.Printf("\n%d rounds a client; medians, ms\n%s", rounds, reportTable(all, rounds))
 	for _, row := range all {
 		for _, complaint := range row.complaints {
 			b.Errorf("%s: %s", row.client, complaint)
@@ -44,19 +47,23 @@ func BenchmarkRebalances(b *testing.B) {
 	}
 }
 
-// reportRow is one client's line.
+// reportRow holds one client's results.
 type reportRow struct {
 	client string
-	// joins and leaves are measured after the members' first heartbeat. A leave counts from when the broker hears of it: how long a client
-	// takes to say so is no matter of the broker's.
+	// joins and leaves are measured after the members' first heartbeats. A leave is timed from when
+	// the broker receives it, because the broker has no influence on the time before that.
 	joins, leaves []time.Duration
-	// together is two members that start at the same instant under ExpectMembers, again how long a lone member that is told at once takes to be
-	// assigned its partitions anew. again is the floor of a leave; the longer of both that of a join in one round, their sum that of a join in two.
+	// together is the time to assign two members that start at the same instant under
+	// ExpectMembers. again is the time to reassign a lone member that learns of a rebalance
+	// immediately.
+	//
+	// The floor of a leave is again. The floor of a join is the larger of the two if the join takes
+	// one round, and their sum if it takes two.
 	together, again []time.Duration
-	rounds          int // of a join: 2 for a cooperative one
-	// firstJoin is a join right behind the first member's, in the interval before its first heartbeat.
+	rounds          int // rebalance rounds per join; 2 if cooperative
+	// firstJoin is the time of a join that precedes the first member's first heartbeat.
 	firstJoin time.Duration
-	// kafkaJoin, kafkaLeave are under KafkaTimings.
+	// kafkaJoin and kafkaLeave are measured under KafkaTimings.
 	kafkaJoin, kafkaLeave time.Duration
 	records               int
 	complaints            []string
@@ -71,7 +78,8 @@ func median(ds []time.Duration) time.Duration {
 	return ds[len(ds)/2]
 }
 
-// metGap is how many took so long that a member must have waited for its own next heartbeat.
+// metGap counts the durations that are so long that a member must have waited for its next regular
+// heartbeat.
 func metGap(ds []time.Duration) (n int) {
 	for _, d := range ds {
 		if d > time.Second {
@@ -110,10 +118,10 @@ func reportTable(rows []reportRow, rounds int) string {
 type reportKind struct {
 	name   string
 	start  func(addr, group, topic string) (*worker, error)
-	rounds int // of a join
+	rounds int // rebalance rounds per join
 }
 
-// reportKinds are those of the report, without Java's.
+// reportKinds returns the report's clients, except the Java ones.
 func reportKinds() []reportKind {
 	kinds := []reportKind{
 		{"franz-go range", franzWorker(kgo.Balancers(kgo.RangeBalancer())), 1},
@@ -150,7 +158,8 @@ func javaReportKinds(j *jvm) []reportKind {
 	}
 }
 
-// rebalanceReport measures all clients whose name has the part in it, a few at a time: mostly they wait for their own intervals.
+// rebalanceReport measures the clients whose names contain part. It runs several at a time, because
+// they mostly wait for their own timers.
 func rebalanceReport(b testing.TB, rounds int, part string) []reportRow {
 	kinds := append(reportKinds(), javaReportKinds(startJVM(b))...)
 	kinds = slices.DeleteFunc(kinds, func(k reportKind) bool { return !strings.Contains(k.name, part) })
@@ -169,7 +178,7 @@ func rebalanceReport(b testing.TB, rounds int, part string) []reportRow {
 	return rows
 }
 
-// measure fills a client's line. What goes wrong is a complaint in it.
+// measure returns one client's results. It records errors in the row's complaints.
 func measure(b testing.TB, kind reportKind, rounds int) reportRow {
 	row := reportRow{client: kind.name, rounds: kind.rounds}
 	note := func(what string, err error) bool {
@@ -217,24 +226,25 @@ func measure(b testing.TB, kind reportKind, rounds int) reportRow {
 
 const pairPartitions = 4
 
-// reportCluster is not started under the benchmark: a complaint about one client must not print the timelines of all.
+// reportCluster starts a cluster that is not tied to the benchmark. Otherwise one client's failure
+// would print the timelines of all clients.
 func reportCluster(opts ...fakekafka.Option) (*fakekafka.Cluster, error) {
 	return fakekafka.New(append(opts, fakekafka.Topic("orders", pairPartitions), fakekafka.WaitLimit(limit))...)
 }
 
-// pair is two members of a group, of which the second comes and goes, while a producer sends.
+// pair is a group of two members. The second joins and leaves while a producer sends records.
 type pair struct {
 	tb     testing.TB
 	ctx    context.Context
 	kind   reportKind
-	k      *fakekafka.Cluster // nil: another broker, or Kafka's timings
+	k      *fakekafka.Cluster // nil for an external broker, or under KafkaTimings
 	addr   string
 	topic  string
 	group  string
 	first  *worker
 	second *worker
-	past   []*worker   // that were second before
-	sent   *production // nil: nothing is
+	past   []*worker   // earlier second members
+	sent   *production // nil if no producer is running
 }
 
 func newPair(tb testing.TB, kind reportKind, addr string) (*pair, error) {
@@ -263,7 +273,7 @@ func (p *pair) settled() error {
 
 func (p *pair) until(ask func() error) error { return (&env{}).until(p.ctx, ask) }
 
-// shared waits until the members have so many partitions.
+// shared waits until the two members own the given numbers of partitions.
 func (p *pair) shared(what string, first, second int) error {
 	moved := p.first.moved
 	var moved2 chan struct{}
@@ -325,7 +335,8 @@ func (p *pair) run(rounds int, row *reportRow) (err error) {
 	return p.eachOnce(sent.values)
 }
 
-// join lets a second member come, and answers how long it took until both had their share; then the members are settled.
+// join starts a second member and returns the time until both members have their partitions. It
+// waits for them to settle before it returns.
 func (p *pair) join() (time.Duration, error) {
 	start := time.Now()
 	second, err := p.kind.start(p.addr, p.group, p.topic)
@@ -356,7 +367,7 @@ func (p *pair) leave() (time.Duration, error) {
 		return 0, err
 	}
 	if p.k != nil {
-		// From when the broker hears of it.
+		// Measure from when the broker received the leave.
 		d -= max(0, lastEvent(p.k.Group(p.group), groups.EventLeft).Sub(start))
 	}
 	return d, p.settled()
@@ -386,7 +397,7 @@ func (p *pair) haveRead(values []string) error {
 	return err
 }
 
-// eachOnce holds the members to it that no record was lost, and none read twice.
+// eachOnce returns an error unless the members have read each value exactly once.
 func (p *pair) eachOnce(values []string) error {
 	if err := p.haveRead(values); err != nil {
 		return err
@@ -398,7 +409,7 @@ func (p *pair) eachOnce(values []string) error {
 	return nil
 }
 
-// floors measures, once each, two members that start together and a lone member that is told to rebalance.
+// floors measures row.together and row.again, once each.
 func floors(b testing.TB, kind reportKind, row *reportRow) error {
 	k, err := reportCluster(fakekafka.Config("group.initial.rebalance.delay.ms", "0"))
 	if err != nil {
@@ -459,7 +470,7 @@ func floors(b testing.TB, kind reportKind, row *reportRow) error {
 	return nil
 }
 
-// lastEvent is when a group had an event of this kind last.
+// lastEvent returns the time of the group's latest event of this kind.
 func lastEvent(g *fakekafka.Group, kind groups.EventKind) time.Time {
 	for _, e := range slices.Backward(g.History()) {
 		if e.Kind == kind {

@@ -4,7 +4,7 @@ package clienttests
 
 import "github.com/confluentinc/confluent-kafka-go/v2/kafka"
 
-// confluentWorkers are those of librdkafka.
+// confluentWorkers returns the librdkafka workers.
 func confluentWorkers() []workerKind {
 	return []workerKind{
 		{"librdkafka range", rdWorker(kafka.ConfigMap{"partition.assignment.strategy": "range"})},

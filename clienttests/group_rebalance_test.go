@@ -31,9 +31,9 @@ func workerKinds() []workerKind {
 	}, confluentWorkers()...)
 }
 
-// await waits until ok says so, woken by the workers' changes.
+// await waits until ok returns true. It checks again when the first worker changes, and on a timer.
 func await(ctx context.Context, what string, ok func() bool, workers ...*worker) error {
-	tick := time.NewTicker(10 * time.Millisecond) // the broker may be the one that changes
+	tick := time.NewTicker(10 * time.Millisecond) // ok may depend on the broker's state
 	defer tick.Stop()
 	for !ok() {
 		wake := workers[0].moved
@@ -82,7 +82,7 @@ func rebalances(t *testing.T, kind workerKind) {
 		e.awaitTopic(t, topic, topicPartitions)
 	}
 	settled := func() {
-		if k == nil { // its fetches cannot be seen
+		if k == nil { // an external broker's fetches cannot be observed
 			time.Sleep(4 * time.Second)
 			return
 		}

@@ -18,7 +18,8 @@ func reachedNow(h *fakekafka.Hold) bool {
 	return h.Reached(ended) == nil
 }
 
-// Each step blocks the client at the point that its name says, as the client's callbacks show.
+// Each step blocks the client at the point that it is named for. The client's callbacks confirm
+// that.
 func TestStepsWithClients(t *testing.T) {
 	long.Only(t)
 	embeddedOnly(t)

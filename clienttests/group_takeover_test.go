@@ -15,8 +15,9 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// A static member's place is taken by a process of another client.id. A classic group goes on to show the first one's (DescribeGroups), a consumer group the
-// new one's; what the test calls and waits for is of the process that speaks for the member now.
+// A process with another client.id replaces a static member. DescribeGroups still shows the old
+// client ID for a classic group, and a consumer group shows the new one. In both cases, the test's
+// controls and waits apply to the member's current client.
 
 func TestTakeOverByAnotherClient(t *testing.T) {
 	t.Parallel()
@@ -24,7 +25,8 @@ func TestTakeOverByAnotherClient(t *testing.T) {
 		t.Run(kind.name, func(t *testing.T) {
 			t.Parallel()
 			t.Run("the first was closed", func(t *testing.T) { takeOverOfClosed(newLife(t, kind, "orders-eu")) })
-			// A consumer group refuses the second while the first has not gone. And librdkafka's Close may never return once the broker has fenced it.
+			// A consumer group rejects the second process until the first has left. Also,
+			// librdkafka's Close may never return after the broker has fenced it.
 			if kind.name == "franz-go cooperative-sticky" {
 				t.Run("the first hangs", func(t *testing.T) { takeOverOfHanging(newLife(t, kind, "orders-eu")) })
 			}
@@ -32,7 +34,7 @@ func TestTakeOverByAnotherClient(t *testing.T) {
 	}
 }
 
-// joinAs lets a process come under an instance id.
+// joinAs starts a static member with the given instance ID.
 func (l *life) joinAs(name, instance string) {
 	l.Helper()
 	w, err := l.kind.start(l.k.Bootstrap(), l.g.ID(), l.topic, name, instance)
@@ -40,7 +42,7 @@ func (l *life) joinAs(name, instance string) {
 	l.members[name] = w
 }
 
-// takenOver waits until the group has one member, which a process speaks for.
+// takenOver waits until the group has one member, whose current client has the ID by.
 func (l *life) takenOver(by string) {
 	l.Helper()
 	l.g.AwaitOwner(l, "orders-eu", 0, by)
@@ -78,7 +80,7 @@ func takeOverOfClosed(l *life) {
 		require.NoError(l, l.g.Member("two").Resume())
 		require.NoError(l, l.g.Member("two").Pause())
 		require.NoError(l, l.k.FastForward(46*time.Second))
-		l.g.AwaitStable(l, 0) // the new process is the one that was paused
+		l.g.AwaitStable(l, 0) // the pause applied to the new process
 		require.NoError(l, l.g.Member("two").Resume())
 		l.takenOver("two")
 	})
@@ -90,7 +92,8 @@ func takeOverOfClosed(l *life) {
 	require.Contains(l, l.g.Timeline(), "pause of two")
 }
 
-// takeOverOfHanging is how a zombie is made: the pause was of the first process, and is of it until it ends.
+// takeOverOfHanging creates a zombie. A pause of the first process stays with that process after
+// the takeover, until the test resumes it.
 func takeOverOfHanging(l *life) {
 	l.joinAs("one", "pod-1")
 	l.takenOver("one")
@@ -111,7 +114,7 @@ func takeOverOfHanging(l *life) {
 	l.takenOver("two")
 }
 
-// described is the client id that an administrator is shown.
+// described returns the member's client ID as an admin client sees it.
 func (l *life) described() string {
 	l.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(l.k.Bootstrap()), kgo.ClientID("admin"))

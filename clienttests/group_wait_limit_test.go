@@ -131,7 +131,7 @@ func TestLimitsOfAFailingGroupWait(t *testing.T) {
 	}
 }
 
-// The live member waits for partitions that the hung one does not even know it must revoke.
+// The live member waits for partitions of the hung member, which has not learned of the revocation.
 func TestHungMemberDoesNotExtendAWait(t *testing.T) {
 	t.Parallel()
 	for name, strategy := range serviceStrategies {

@@ -16,19 +16,19 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// limit bounds one story. It is a net under a hang; nothing waits for it.
+// limit is the timeout for one scenario. Only a test that hangs reaches it.
 const limit = 90 * time.Second
 
-// env is the broker a test talks to, and what the test may know of it beside
-// the client under test: names of its own, and kadm to look and to clean up.
+// env is the broker that a test uses. It provides unique names, and an admin client that inspects
+// and cleans up independently of the client under test.
 type env struct {
 	addr string
 	adm  *kadm.Client
 	ctx  context.Context // ends shortly before the test's limit
 }
 
-// broker returns the broker named by FAKEKAFKA_BOOTSTRAP, else a fakekafka
-// broker that lives as long as the test.
+// broker returns the broker that FAKEKAFKA_BOOTSTRAP names. If the variable is not set, it starts a
+// fakekafka broker for the duration of the test.
 func broker(t *testing.T) *env {
 	t.Helper()
 	addr := os.Getenv("FAKEKAFKA_BOOTSTRAP")
@@ -43,8 +43,8 @@ func broker(t *testing.T) *env {
 	return &env{addr, kadm.NewClient(cl), ctx}
 }
 
-// topic returns a topic name that is this test's own. The test creates it; it
-// is deleted at the end.
+// topic returns a topic name that is unique to this test. The test must create the topic, which is
+// deleted when the test ends.
 func (e *env) topic(t *testing.T, prefix string) string {
 	t.Helper()
 	name := unique(t, prefix)
@@ -61,8 +61,7 @@ func (e *env) topic(t *testing.T, prefix string) string {
 	return name
 }
 
-// group returns a group name that is this test's own; the group is deleted at
-// the end.
+// group returns a group name that is unique to this test. The group is deleted when the test ends.
 func (e *env) group(t *testing.T, prefix string) string {
 	name := unique(t, prefix)
 	t.Cleanup(func() {
@@ -85,8 +84,8 @@ func unique(t *testing.T, prefix string) string {
 	return fmt.Sprintf("%s-%s-%s", prefix, test, rand.Text()[:8])
 }
 
-// until asks again and again: a broker of another process has no event to wait
-// on. It returns ask's last complaint when the context ends first.
+// until calls ask until it returns nil. It polls because an external broker has no events to wait
+// for. If the context ends first, it returns ask's last error.
 func (e *env) until(ctx context.Context, ask func() error) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -103,7 +102,7 @@ func (e *env) until(ctx context.Context, ask func() error) error {
 	}
 }
 
-// awaitTopic waits until every partition has a leader that opened its log.
+// awaitTopic waits until every partition has a leader that has opened its log.
 func (e *env) awaitTopic(t *testing.T, topic string, partitions int) {
 	t.Helper()
 	require.NoError(t, e.until(e.ctx, func() error {
@@ -156,6 +155,5 @@ func (e *env) committed(t *testing.T, group, topic string) map[int32]int64 {
 	return at
 }
 
-// start starts fakekafka for the test, as a user's test would. A client that
-// is closed must be gone.
+// start starts fakekafka as a user's test would. The test fails if a client leaks a connection.
 func start(t *testing.T) string { return fakekafka.Start(t, fakekafka.NoLeaks()).Bootstrap() }

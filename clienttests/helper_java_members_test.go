@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// jvm runs Members.java: Java consumers that the test steers one by one.
+// jvm runs Members.java, which hosts Java consumers that the test controls individually.
 type jvm struct {
 	in  io.WriteCloser
 	pid int
@@ -25,26 +25,26 @@ type jvm struct {
 	members map[string]*javaMember
 }
 
-// javaMember is one of its consumers. Its member changes under the worker's lock.
+// javaMember is one consumer in a jvm. The worker's lock guards its mutable fields.
 type javaMember struct {
 	*worker
 	j           *jvm
 	name        string
-	done        map[string]int // commands that were carried out, and how often
+	done        map[string]int // how often each command has completed
 	failed      string
-	transitions []string        // of its membership (KIP-848): the states that it came to
-	known       map[string]bool // topics of which it has had metadata
+	transitions []string        // the KIP-848 member states that it has entered, in order
+	known       map[string]bool // the topics for which it has received metadata
 }
 
 var (
-	// transitioned is how the Java consumer logs each change of its state.
+	// transitioned matches the Java consumer's log line for a change of state.
 	transitioned = regexp.MustCompile(`clientId=([^,\]]+).*transitioned from \w+ to (\w+)`)
-	// updated is how it logs metadata, with all partitions that it knows.
+	// updated matches its log line for a metadata update, which lists all known partitions.
 	updated   = regexp.MustCompile(`clientId=([^,\]]+).*Updated cluster metadata`)
 	partition = regexp.MustCompile(`partition=(\S+)-\d+,`)
 )
 
-// startJVM starts the program; it ends with the test.
+// startJVM starts Members.java, which runs until the test ends.
 func startJVM(t testing.TB) *jvm { return startJVMWith(t) }
 
 // startJVMWith is like startJVM, with arguments for Maven that select the client.
@@ -139,7 +139,7 @@ func (j *jvm) logged(line string) {
 	}
 }
 
-// start starts a consumer, whose client id is its name, with the client's defaults save for the settings given.
+// start starts a consumer with name as its client ID. settings override the client's defaults.
 func (j *jvm) start(name, addr, group, topic string, settings ...string) (*javaMember, error) {
 	m := &javaMember{worker: newWorker(), j: j, name: name, done: map[string]int{}, known: map[string]bool{}}
 	m.close = func() error {
@@ -168,7 +168,7 @@ func (j *jvm) say(fields ...string) error {
 	return err
 }
 
-// do has the consumer carry out a command of Members.java.
+// do sends the consumer a command of Members.java, and waits until it completes or fails.
 func (m *javaMember) do(ctx context.Context, command string) error {
 	m.mu.Lock()
 	before := m.done[command]
@@ -179,7 +179,7 @@ func (m *javaMember) do(ctx context.Context, command string) error {
 	return m.until(ctx, command, func() bool { return m.done[command] > before || m.failed != "" })
 }
 
-// until waits for a change of the member; ok is asked under its lock.
+// until waits until ok returns true. It calls ok with the member's lock held, after each change.
 func (m *javaMember) until(ctx context.Context, what string, ok func() bool) error {
 	for {
 		m.mu.Lock()

@@ -14,12 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A record is what a client is asked to send, in terms that every client has.
+// A record is a client-independent description of a record to produce.
 type record struct {
 	Key     string
 	Value   []byte // nil is a tombstone
 	Headers []header
-	Time    int64 // milliseconds since 1970
+	Time    int64 // Unix milliseconds
 }
 
 type header struct {
@@ -37,10 +37,9 @@ type delivery struct {
 
 const keys = 200
 
-// makeRecords returns n records numbered from first, over 200 keys. Among them
-// are tombstones, empty values, binary bytes and different numbers of headers.
-// Timestamps are distinct and not in order, so that one taken from a
-// neighbour, or from a batch as a whole, shows.
+// makeRecords returns n records, numbered from first and spread over 200 keys. They include
+// tombstones, empty values, binary data and varying numbers of headers. The timestamps are distinct
+// and out of order, so a test detects one that was taken from another record or from the batch.
 func makeRecords(first, n int) []record {
 	base := time.Now().Add(-time.Hour).UnixMilli()
 	recs := make([]record, n)
@@ -67,9 +66,8 @@ func makeRecords(first, n int) []record {
 	return recs
 }
 
-// requireSame fails unless the deliveries are exactly the sent records: none
-// lost, none twice, every field as sent, each key in one partition and in the
-// order sent.
+// requireSame fails unless each sent record was delivered exactly once with all fields unchanged.
+// Each key's records must come from one partition, in the order in which they were sent.
 func requireSame(t testing.TB, sent []record, got []delivery) {
 	t.Helper()
 	require.Len(t, got, len(sent), "records received")
@@ -100,7 +98,7 @@ func requireSame(t testing.TB, sent []record, got []delivery) {
 	}
 }
 
-// show renders a record for comparison; null and empty stay apart.
+// show formats a record for comparison. It distinguishes a null value from an empty one.
 func show(r record) string {
 	v := "null"
 	if r.Value != nil {
@@ -109,9 +107,8 @@ func show(r record) string {
 	return fmt.Sprintf("key %q value %s headers %v timestamp %d", r.Key, v, r.Headers, r.Time)
 }
 
-// Programs in other languages read records from standard input and write
-// deliveries to standard output, one a line, fields apart by tabs, bytes in
-// base64, null as "-":
+// Programs in other languages read records from standard input and write deliveries to standard
+// output, one per line. Tabs separate the fields. Bytes are in base64, and null is "-":
 //
 //	record:   timestamp key value [header-key header-value]...
 //	delivery: member partition offset timestamp key value [header-key header-value]...

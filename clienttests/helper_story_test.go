@@ -10,18 +10,17 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A client is a Kafka client library as its users use it: its own default
-// settings, save for where to connect, the codec, and to start at the earliest
-// offset where nothing was committed (which three of them don't by default).
+// A client is a Kafka client library with its default settings. The tests set only the address, the
+// codec and the reset to the earliest offset, which three of the libraries do not default to.
 type client interface {
 	create(ctx context.Context, addr, topic string, partitions int) error
 	produce(ctx context.Context, addr, topic, codec string, recs []record) error
-	// consume joins the group with so many members, receives n records between
-	// them, commits what it received and closes.
+	// consume joins the group with the given number of members, which receive n records in total.
+	// The members then commit and close.
 	consume(ctx context.Context, addr, topic, group string, members, n int) ([]delivery, error)
 }
 
-// An emptyIsNull client cannot tell an empty value from none when it reads.
+// An emptyIsNull client cannot distinguish an empty value from a null value when it consumes.
 type emptyIsNull interface{ emptyIsNull() }
 
 const (
@@ -41,8 +40,8 @@ func stories(t *testing.T, c client, codecs ...string) {
 	}
 }
 
-// story is the way of a topic that every user goes: create it, fill it, share
-// it between two workers, commit, stop, and go on where they were.
+// story runs the basic use of a topic. It creates the topic, produces records, and consumes them
+// with two members that commit and stop. A new member then resumes at the committed offsets.
 func story(t *testing.T, c client, codec string) {
 	b := broker(t)
 	topic, group := b.topic(t, "orders"), b.group(t, "workers")
@@ -50,8 +49,8 @@ func story(t *testing.T, c client, codec string) {
 	require.NoError(t, c.create(b.ctx, b.addr, topic, partitions))
 	b.awaitTopic(t, topic, partitions)
 
-	// The records come when both members have their partitions: no rebalance
-	// is under way then, so each record arrives exactly once.
+	// Produce only after both members have their partitions. No rebalance is in progress then, so
+	// each record arrives exactly once.
 	sent := makeRecords(0, sentFirst)
 	received := background(b.ctx, func(ctx context.Context) ([]delivery, error) {
 		return c.consume(ctx, b.addr, topic, group, 2, sentFirst)
@@ -70,7 +69,7 @@ func story(t *testing.T, c client, codec string) {
 	require.Len(t, perMember, 2, "both members must have received records, by member: %v", perMember)
 	require.Equal(t, next, b.committed(t, group, topic), "committed offsets")
 
-	// A member that comes later goes on at the committed offsets.
+	// A later member resumes at the committed offsets.
 	later := makeRecords(sentFirst, sentLater)
 	require.NoError(t, c.produce(b.ctx, b.addr, topic, codec, later))
 	got, err = c.consume(b.ctx, b.addr, topic, group, 1, sentLater)
@@ -83,7 +82,7 @@ func story(t *testing.T, c client, codec string) {
 	require.Equal(t, next, b.committed(t, group, topic), "committed offsets")
 }
 
-// asRead returns the records as the client must show them.
+// asRead returns the records as the client is expected to deliver them.
 func asRead(c client, recs []record) []record {
 	if _, ok := c.(emptyIsNull); !ok {
 		return recs
@@ -97,8 +96,8 @@ func asRead(c client, recs []record) []record {
 	return recs
 }
 
-// A task runs beside the test. Its context ends with it, so that whoever waits
-// for what the task was to bring about learns why that won't come.
+// A task runs concurrently with the test. Its context ends when the task does, so a wait that
+// depends on the task fails with the reason.
 type task struct {
 	ctx context.Context
 	out chan taskResult
@@ -128,14 +127,13 @@ func (r task) wait() ([]delivery, error) {
 	return x.got, x.err
 }
 
-// short says how far members got that could not finish.
+// short wraps the error of members that could not finish, adding how many records they received.
 func short(got []delivery, n int, err error) error {
 	return fmt.Errorf("received %d of %d records: %w", len(got), n, err)
 }
 
-// gather runs the members and collects what they deliver until there are n
-// records. It then ends their context: each commits what it delivered and
-// leaves.
+// gather runs the members and collects their deliveries until it has n records. It then cancels
+// their context, so that each commits its deliveries and leaves the group.
 func gather(ctx context.Context, members, n int, member func(ctx context.Context, i int, deliver func(delivery)) error) ([]delivery, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -168,7 +166,7 @@ func gather(ctx context.Context, members, n int, member func(ctx context.Context
 				stop(err)
 			}
 		case <-ctx.Done():
-			// Members see it too; go on until they have all left.
+			// The members see the cancellation too. Wait until all have left.
 			for ; left > 0; left-- {
 				if err := <-errs; err != nil && failed == nil {
 					failed = err

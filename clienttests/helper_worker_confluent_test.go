@@ -10,7 +10,7 @@ import (
 	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
 )
 
-// rdWorker is a member of librdkafka with these settings beside its defaults.
+// rdWorker returns a function that starts a librdkafka member. settings override the defaults.
 func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker, error) {
 	return func(addr, group, topic string) (*worker, error) {
 		w := newWorker()
@@ -70,7 +70,8 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 		w.close = func() error {
 			close(stop)
 			<-done
-			// Close polls away the messages that wait in its queue, and commits them. A pause empties the queue.
+			// Close discards the queued messages but commits their offsets. Pause empties the queue
+			// first.
 			if mine, err := c.Assignment(); err == nil {
 				_ = c.Pause(mine)
 			}

@@ -19,11 +19,11 @@ const regexRefresh = time.Second
 // worker is a member that runs in the background with its library's default settings.
 type worker struct {
 	mu          sync.Mutex
-	owned       int            // partitions that its user was told it has
-	assignments int            // how often a franz-go member was told of its assignment
-	seen        map[string]int // values received, and how often
+	owned       int            // the number of partitions, according to its callbacks
+	assignments int            // the number of assignment callbacks; franz-go only
+	seen        map[string]int // how often each value was received
 	calls       []string       // its callbacks and errors, in order
-	moved       chan struct{}  // capacity 1: something changed
+	moved       chan struct{}  // signals a change; capacity 1
 	close       func() error   // leaves the group
 	// commit commits what it has received, and rejoin starts a rebalance. Either may be nil.
 	commit, rejoin func(context.Context) error
@@ -90,7 +90,8 @@ func (w *worker) received(value string) int {
 	return w.seen[value]
 }
 
-// franzWorker is a franz-go member that commits what it polled when it loses a partition, as its users do who want no record twice.
+// franzWorker returns a function that starts a franz-go member. The member commits its polled
+// records when a partition is revoked, as an application does to avoid duplicates.
 func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, error) {
 	return func(addr, group, topic string) (*worker, error) {
 		w := newWorker()
@@ -150,7 +151,8 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 	}
 }
 
-// kafkaGoWorker uses ConsumerGroup, which tells what a member was assigned, and reads each partition as Reader does.
+// kafkaGoWorker uses a ConsumerGroup, which exposes the member's assignment. It reads each
+// partition as a Reader does.
 func kafkaGoWorker(addr, group, topic string) (*worker, error) {
 	w := newWorker()
 	cg, err := kafkago.NewConsumerGroup(kafkago.ConsumerGroupConfig{ID: group, Brokers: []string{addr}, Topics: []string{topic}, StartOffset: kafkago.FirstOffset})
@@ -268,7 +270,7 @@ func (h watchingHandler) ConsumeClaim(s sarama.ConsumerGroupSession, c sarama.Co
 	}
 }
 
-// production is what a background producer has sent when done is closed.
+// production holds the results of a background producer. They are final once done is closed.
 type production struct {
 	done   chan struct{}
 	mu     sync.Mutex
@@ -276,7 +278,7 @@ type production struct {
 	err    error
 }
 
-// soFar are the values that have been sent.
+// soFar returns the values that have been sent.
 func (p *production) soFar() []string {
 	if p == nil {
 		return nil
@@ -286,7 +288,7 @@ func (p *production) soFar() []string {
 	return slices.Clone(p.values)
 }
 
-// produceSteadily sends a record every 10 ms until stop.
+// produceSteadily sends a record every 10 ms until stop is closed.
 func produceSteadily(ctx context.Context, addr, topic string, stop chan struct{}) *production {
 	sent := &production{done: make(chan struct{})}
 	go func() {

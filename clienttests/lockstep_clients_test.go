@@ -57,7 +57,7 @@ func (c matrixClient) defaultID(i int) string {
 	return strings.Fields(c.name)[0]
 }
 
-// start starts a member, which the end of the test closes unless the test has.
+// start starts a member. The member is closed when the test ends, unless the test has closed it.
 func (c matrixClient) start(t *testing.T, k *fakekafka.Cluster, id string, opts ...fakekafka.ClientOption) *worker {
 	w := c.launch(t, k, memberSpec{id: id, group: k.Name("billing"), topic: k.Name("orders"), opts: opts})
 	w.close = sync.OnceValue(w.close)

@@ -157,7 +157,8 @@ func withInstances(scenarios map[string]func(*matrixRun), size int, traffic bool
 	return cells
 }
 
-// stopInstances stops all instances at the same time. Their own cleanups would wait for a rebalance each.
+// stopInstances stops all instances at the same time. Their own cleanups would each wait for a
+// rebalance.
 func (r *matrixRun) stopInstances() {
 	var stopping sync.WaitGroup
 	for app := range maps.Values(r.apps) {

@@ -171,7 +171,7 @@ func (r *scriptRun) stop(in *scriptInstance) {
 	require.NoError(r.t, in.app.Stop())
 }
 
-// remove stops an instance for good.
+// remove stops an instance permanently.
 func (r *scriptRun) remove(in *scriptInstance) {
 	r.stop(in)
 	delete(r.instances, in.name)
@@ -285,7 +285,7 @@ func (r *scriptRun) awaitReconnects() {
 	r.mustReconnect = false
 }
 
-// poll waits for a state of the group that no wait offers.
+// poll waits for a group state that no Await method covers.
 func (r *scriptRun) poll(wanted string, holds func(fakekafka.GroupState) bool) {
 	r.t.Helper()
 	for began := time.Now(); !holds(r.g.State()); time.Sleep(100 * time.Millisecond) {

@@ -24,7 +24,7 @@ func (w *worker) errors() (all []string) {
 	return all
 }
 
-// eachClient runs a subtest for each client at the same time, whatever -parallel says.
+// eachClient runs one subtest per client concurrently, regardless of -parallel.
 func eachClient(t *testing.T, clients []matrixClient, test func(*testing.T, matrixClient)) {
 	embeddedOnly(t)
 	var running sync.WaitGroup
@@ -39,7 +39,7 @@ func startOrders(t *testing.T, opts ...fakekafka.Option) (*fakekafka.Cluster, *f
 	return k, k.Group("billing")
 }
 
-// keptOut has clients with their default timers wait at the gate through at least one retry.
+// keptOut makes clients with default timers wait for admission through at least one retry.
 func keptOut(t *testing.T, c matrixClient) {
 	k, g := startOrders(t)
 	g.Lockstep()
@@ -74,7 +74,7 @@ func TestWaitingJavaClientSeesNoError(t *testing.T) {
 	eachClient(t, javaMatrixClients(startJVM(t)), keptOut)
 }
 
-// The other features that a rebalance test uses, all at once.
+// This test combines lockstep with the other features that a rebalance test uses.
 func TestLockstepWithProcessesInASecureScope(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -25,7 +25,7 @@ func kgoRecords(batch []byte) ([]*kgo.Record, error) {
 	return out.Records, out.Err
 }
 
-// requireSameRecords holds the log's decoder to franz-go's.
+// requireSameRecords requires that partitionlog and franz-go decode a batch to the same records.
 func requireSameRecords(t *testing.T, batch []byte) {
 	t.Helper()
 	got, err := partitionlog.DecodeBatch(nil, batch, nil)
@@ -33,7 +33,8 @@ func requireSameRecords(t *testing.T, batch []byte) {
 	want, err := kgoRecords(batch)
 	require.NoError(t, err, "franz-go")
 	next := int64(0)
-	got = slices.DeleteFunc(got, func(g partitionlog.Record) bool { // franz-go takes an offset that does not rise for one it had already
+	// franz-go drops a record whose offset does not increase, as a duplicate.
+	got = slices.DeleteFunc(got, func(g partitionlog.Record) bool {
 		seen := g.Offset < next
 		next = max(next, g.Offset+1)
 		return seen
@@ -42,7 +43,8 @@ func requireSameRecords(t *testing.T, batch []byte) {
 	for i, w := range want {
 		g := got[i]
 		require.Equal(t, w.Offset, g.Offset)
-		if g.Timestamp > -9e12 && g.Timestamp < 9e12 { // franz-go counts nanoseconds: three centuries fit
+		// franz-go uses int64 nanoseconds, which cover about three centuries on each side of 1970.
+		if g.Timestamp > -9e12 && g.Timestamp < 9e12 {
 			require.Equal(t, w.Timestamp.UnixMilli(), g.Timestamp)
 		}
 		require.Equal(t, w.Key, g.Key)
@@ -85,7 +87,8 @@ func oracleBatch(t testing.TB, rng *rand.Rand, codec int) []byte {
 	return b
 }
 
-// TestBatchesAgainstFranzGo: what the log builds, keeps, rewrites and compacts, franz-go reads as the log does.
+// franz-go and partitionlog must decode the same records from every batch that the log builds,
+// stores, rewrites or compacts.
 func TestBatchesAgainstFranzGo(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
@@ -103,7 +106,7 @@ func TestBatchesAgainstFranzGo(t *testing.T) {
 		log := partitionlog.New(cfg, oracleTime, nil)
 		for i := range 10 {
 			b := oracleBatch(t, rng, int(seed)%len(codecs))
-			binary.BigEndian.PutUint64(b[43:], uint64(i)) // a producer each
+			binary.BigEndian.PutUint64(b[43:], uint64(i)) // a separate producer ID for each batch
 			seal(b)
 			requireSameRecords(t, b)
 			_, refused := log.Append(oracleTime, b, partitionlog.AppendOptions{})
@@ -131,12 +134,13 @@ func seal(b []byte) {
 	binary.BigEndian.PutUint32(b[17:], crc32.Checksum(b[21:], crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// FuzzBatchAgainstFranzGo: a batch that the log lets in is one that franz-go reads, record by record as the log does.
+// franz-go must decode every batch that the log accepts, to the same records as partitionlog.
 func FuzzBatchAgainstFranzGo(f *testing.F) {
 	for seed := range uint64(10) {
 		f.Add(oracleBatch(f, rand.New(rand.NewPCG(seed, 8)), int(seed)%5))
 	}
-	for _, record := range [][]byte{ // lengths of -2 are null, and offset deltas are as they come
+	// In these records, a length of -2 means null, and offset deltas can have any value.
+	for _, record := range [][]byte{
 		{12, 0, 0, 0, 3, 1, 0}, {12, 0, 0, 0, 1, 3, 0}, {16, 0, 0, 0, 1, 1, 2, 0, 3}, {12, 0, 1, 20, 1, 1, 0},
 	} {
 		b := append(oracleBatch(f, rand.New(rand.NewPCG(1, 8)), 0)[:61:61], record...)
@@ -158,8 +162,9 @@ func FuzzBatchAgainstFranzGo(f *testing.F) {
 			return
 		}
 		for b := range log.Batches(0) {
-			// A broker takes compressed streams with bytes behind them that franz-go does not read, and in them records that are not as long
-			// as they say, which nobody reads.
+			// A broker accepts a compressed stream with trailing bytes, which franz-go cannot read.
+			// It also accepts compressed records with a wrong declared length, which neither
+			// decoder reads.
 			_, err := kgoRecords(b)
 			_, own := partitionlog.DecodeBatch(nil, b, nil)
 			if err == nil && own == nil || b.Codec() == partitionlog.CodecNone {

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// stepLimit is a net under a hang.
+	// stepLimit is the timeout for one step. Only a step that hangs reaches it.
 	stepLimit = time.Minute
-	// stallLimit is for a call that waits for no timer.
+	// stallLimit is the timeout for a call that waits for no timer.
 	stallLimit = 8 * time.Second
 	// pastFirstHeartbeat is longer than the clients' default interval.
 	pastFirstHeartbeat = 3600 * time.Millisecond
@@ -67,7 +67,7 @@ func javaScenarios() []scenario {
 	}
 }
 
-// members is the life of a group: one member reads and commits, and a second one joins and leaves.
+// members returns a trial in which one member reads and commits, and a second joins and leaves.
 func members(start startWorker) func(*trial) {
 	return func(tr *trial) {
 		var first, second *worker

@@ -47,7 +47,8 @@ func writeInTransaction(ctx context.Context, cl *kgo.Client) error {
 }
 
 func TestLagCountsWhatTheGroupCanReceive(t *testing.T) {
-	// Behind one committed record there are an aborted record, its marker and an open record.
+	// One committed record is followed by an aborted record, its marker and a record in an open
+	// transaction.
 	for level, want := range map[string]int64{"read_committed": 0, "read_uncommitted": 2} {
 		t.Run(level, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, f fixture) {

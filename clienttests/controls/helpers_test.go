@@ -22,7 +22,7 @@ var (
 	orders = fk.Topic("orders", 1)
 )
 
-// connect returns a client that nobody polls. It is closed when the test ends.
+// connect returns a client that is not polled. It is closed when the test ends.
 func connect(t *testing.T, k *fk.Cluster, id string, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(k.Addrs()...), kgo.Dialer(k.DialContext), kgo.ClientID(id))...)

@@ -63,7 +63,7 @@ func TestFastForwardExpiresAMemberWhoseFirstHeartbeatIsHeld(t *testing.T) {
 	}, orders)
 }
 
-// Kafka 4.3 also gets back a member that has left, if it restarts before the end of the rebalance.
+// Kafka 4.3 also restores a member that has left, if it restarts before the rebalance ends.
 func TestReloadDuringAClassicRebalance(t *testing.T) {
 	for name, tt := range map[string]struct {
 		remove  func(*fk.App, *fk.Group)

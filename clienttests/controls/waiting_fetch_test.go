@@ -36,7 +36,7 @@ func TestLoseReplyAppliesToAWaitingFetch(t *testing.T) {
 		require.Equal(t, 1, rule.Count())
 		require.Empty(t, read(t, cl, 10*time.Second))
 
-		// The application commits a record that it has never got.
+		// The application commits a record that it never received.
 		require.NoError(t, cl.CommitRecords(t.Context(), &kgo.Record{Topic: "orders", LeaderEpoch: -1}))
 		require.NotEmpty(t, g.UnsafeCommits())
 	}, orders)

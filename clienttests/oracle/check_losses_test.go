@@ -43,7 +43,7 @@ func (w *world) checkFindings() {
 }
 
 // compareLosses requires that each reported record was lost, and that each lost record is reported.
-// For a record that was sent, "cannot check" will do, or a finding about the same jump.
+// For a record that was sent, it also accepts "cannot check" or a finding about the same jump.
 func (r *report) compareLosses() {
 	w := r.w
 	var v verdicts

@@ -207,7 +207,7 @@ func (s *script) ask(req kmsg.Request) kmsg.Response {
 	return resp
 }
 
-// change is ask for a request that Kafka's broker applies some time after the response.
+// change is like ask, for a request that Kafka applies some time after the response.
 func (s *script) change(req kmsg.Request) kmsg.Response {
 	resp := s.ask(req)
 	if *record != "" {

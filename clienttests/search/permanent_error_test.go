@@ -18,7 +18,7 @@ import (
 
 const permanentError = "permanent-error:worker/Produce/out#1"
 
-// trying returns a worker that tries each record so many times, and then calls giveUp.
+// trying returns a worker that tries each record a given number of times, and then calls giveUp.
 func trying(times int, giveUp func(context.Context, *kgo.Client, *kgo.Record, error) error) worker {
 	return batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
 		for _, r := range records {
@@ -37,7 +37,7 @@ func trying(times int, giveUp func(context.Context, *kgo.Client, *kgo.Record, er
 	}, kgo.DisableAutoCommit())
 }
 
-// The client retries an outage for ever, so only a permanent error reaches this code.
+// The client retries an outage forever, so only a permanent error reaches this code.
 func TestPermanentErrorFindsADroppedRecord(t *testing.T) {
 	t.Parallel()
 	for _, times := range []int{1, 10, 200} { // 200 attempts take longer than StallLimit

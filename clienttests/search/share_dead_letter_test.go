@@ -58,7 +58,7 @@ func TestShareGroupParksRecords(t *testing.T) {
 				g.SetConfig("share.auto.offset.reset", "earliest")
 				g.SetConfig("errors.deadletterqueue.topic.name", "dlq.in")
 				g.SetConfig("errors.deadletterqueue.copy.record.enable", fmt.Sprint(c.copies))
-				// A letter without key and value must not be taken for the tombstone.
+				// A dead letter without a key or value must not be mistaken for the tombstone.
 				k.Topic("in").Produce(fakekafka.V("1").With("id", "a"), fakekafka.V("invalid").With("id", "b"), fakekafka.Record{}.With("id", "c"))
 				k.Go("worker", rejectingWorker)
 				g.AwaitLag(t, 0)

@@ -32,7 +32,7 @@ var (
 	}
 )
 
-// TestVersion1Fixture holds the promise that every release opens version 1. If it fails, fix the
+// TestVersion1Fixture checks the promise that every release opens version 1. If it fails, fix the
 // product. Never change testdata/v1, or what checkEverything expects of it.
 func TestVersion1Fixture(t *testing.T) { checkEverything(t, snapshot(t, "testdata/v1")) }
 
