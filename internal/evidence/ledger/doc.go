@@ -20,10 +20,10 @@
 //     ambiguous. It can change as the ledger learns which connections stay in use.
 //   - A reader is retired when its connection has closed and its attribution is final. The account
 //     then keeps its offsets.
-//   - A stray fetch is one that has no reader, because its client ID owned nothing when the
-//     connection first fetched. Such a connection is an outsider.
-//   - A trail is what a client ID with stray fetches was sent. It counts for a group if that client
-//     commits for it, as a standalone consumer does. See standalone.go.
+//   - An unattributed fetch is one that has no reader, because its client ID owned nothing when the
+//     connection first fetched.
+//   - A readHistory is what a client ID with unattributed fetches was sent. It counts for a group if
+//     that client commits for it, as a standalone consumer does. See standalone.go.
 //
 // # Offsets
 //
@@ -32,7 +32,7 @@
 //   - A record is received when there is evidence that the client took it: the client fetched on
 //     from it or committed past it, or a report names it. See receipts.go.
 //   - A report says that the application has polled or handled a record. Adapters report polls, and
-//     handlers call MarkHandled. A handling holds the reports of one group on one partition.
+//     handlers call MarkHandled. handlerReports holds those of one group on one partition.
 //   - A reader's reach is the highest offset that it has fetched from or been sent up to.
 //   - An account's floor is the highest offset that the group has committed since the last reset.
 //   - A commit passes over the records between the previous commit, or the start position, and its
