@@ -1,0 +1,99 @@
+//go:build long
+
+package designs
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+var (
+	first   = flag.Int("first", 1, "the seed of the first design")
+	correct = flag.Int("correct", 24, "the number of correct designs")
+	lossy   = flag.Int("lossy", 12, "the number of lossy designs")
+)
+
+// A design runs in a child process, which has its seed in this variable. A child may fail, and
+// takes its leftover clients with it.
+const seedVariable = "DESIGNS_SEED"
+
+func TestCorrectDesigns(t *testing.T) {
+	runAll(t, drawCorrect, *correct, func(t *testing.T, output string, err error) {
+		if err != nil {
+			t.Fatalf("%v\n%s", err, output)
+		}
+		assert.Contains(t, output, "--- PASS: TestCorrectDesigns/Churn")
+	})
+}
+
+// Some losses need a race, so one design in a hundred may pass.
+func TestLossyDesigns(t *testing.T) {
+	var missed atomic.Int64
+	runAll(t, drawLossy, *lossy, func(t *testing.T, output string, err error) {
+		if err == nil || !strings.Contains(output, "committed past it") {
+			missed.Add(1)
+			t.Log("the loss was not found:\n", output)
+		}
+	})
+	assert.LessOrEqual(t, int(missed.Load()), *lossy/100, "designs whose loss was not found")
+}
+
+// runAll passes the output of each child to check. In a child, it runs one design instead.
+func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *testing.T, output string, err error)) {
+	const longChurnEvery = 20 // LongChurn costs several times as much as all other subtests
+	if seed, err := strconv.Atoi(os.Getenv(seedVariable)); err == nil {
+		s := draw(seed).service(seed)
+		if seed%longChurnEvery != 0 {
+			s.Skip = append(s.Skip, "LongChurn")
+		}
+		servicetest.Run(t, s)
+		return
+	}
+	if !faketime.Enabled {
+		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
+	}
+	var children errgroup.Group
+	children.SetLimit(runtime.NumCPU())
+	for seed := *first; seed < *first+count; seed++ {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=5m", "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), fmt.Sprint(seedVariable, "=", seed))
+		children.Go(func() error {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Logf("%+v", draw(seed))
+				output, err := outputOfChild(child)
+				check(t, output, err)
+			})
+			return nil
+		})
+	}
+	_ = children.Wait()
+}
+
+// outputOfChild reads to the end before it waits, because a blocking wait stops the virtual clock.
+func outputOfChild(child *exec.Cmd) (string, error) {
+	pipe, err := child.StdoutPipe()
+	if err != nil {
+		return "", err
+	}
+	child.Stderr = child.Stdout
+	if err := child.Start(); err != nil {
+		return "", err
+	}
+	output, err := io.ReadAll(pipe)
+	return string(output), errors.Join(err, child.Wait())
+}
