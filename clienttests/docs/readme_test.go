@@ -27,7 +27,7 @@ func TestReadme(t *testing.T) {
 	require.NoError(t, err)
 	page := string(text)
 	files := savedFiles.FindAllStringSubmatch(page, -1)
-	require.Len(t, files, strings.Count(page, "```go\n"), "each Go block must be a whole file")
+	require.Len(t, files, strings.Count(page, "```go\n")-1, "each Go block but the first must be a whole file")
 	invited := variation.FindStringSubmatch(page)
 	require.NotNil(t, invited)
 
@@ -54,6 +54,17 @@ func TestReadme(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The README begins with the test that tools/setup writes, and then has the commands that run it.
+func TestReadmeBeginsWithTheFirstTest(t *testing.T) {
+	const screen = 25 // lines
+	top := strings.Join(strings.Split(readText(t, "../..", "README.md"), "\n")[:screen], "\n")
+	block := blocks.FindStringSubmatch(top)
+	require.NotNil(t, block)
+	assert.Regexp(t, testFunction, block[1])
+	assert.Contains(t, readText(t, "../../examples/kafkatest", "franzgo_test.go"), block[1])
+	assert.Contains(t, top, "    go -C kafkatest test\n")
 }
 
 // The README quotes a report of the tutorial, whose output TestTutorial checks.
