@@ -107,15 +107,49 @@ follow_page() { # PAGE FIRST_HEADING END_HEADING
   [ $tests -gt 0 ] || die "$1 runs no test after '$2'"
 }
 
+follow_setup() { # [TEST]: runs the README's three commands, which must write and pass that test
+  (unset GIT_ALLOW_PROTOCOL; GOFLAGS+=' -count=1' follow "$readme" 'git -c ')
+  grep -Eq "^ok.*$project/kafkatest.*[0-9]s\$" "$tmp/log" || die "the README's commands ran no test: $(tail "$tmp/log")"
+  grep -q "^func ${1:-TestFranzGo}(" kafkatest/*_test.go || die "the first test is not ${1:-TestFranzGo}"
+}
+
+check_setup_with_client() { # ADAPTER MODULE PACKAGE TEST
+  local before
+  new_project
+  echo "package billing; import _ \"$3\"" > client.go
+  require_like "clients/$1" "$2"
+  quietly go mod tidy
+  # With the versions of the other test module, the broker is not compiled again.
+  require_like clients/kgotest golang.org/x/sync
+  require_like clients/kgotest golang.org/x/text
+  quietly go get .
+  quietly go mod vendor
+  git add --all
+  before=$(go list -m -mod=mod "$2")
+  follow_setup "$4"
+  [ "$(go -C kafkatest list -m "$2")" = "$before" ] || die "the test module does not use $before"
+  git diff --exit-code || die "the setup command changed the project"
+}
+
+check_manual_route() {
+  new_project
+  run "$(route 'A test module by hand')"
+  echo "package kafkatest; import (_ \"$project\"; _ \"$root/clients/kgotest\")" > billing_test.go
+  quietly go mod tidy
+  check_loads
+  cd .. || exit
+  quietly go run third_party/fakekafka/tools/setup/main.go
+  grep -q "^replace $root/realkafka " kafkatest/go.mod || die "the setup command does not update a module that was made by hand"
+}
+
 check_test_module_route() {
   # Of servicetest's subtests, only Backlog and Acks run. Other steps of CI run the rest.
   # Without -count, a second run on the same machine would get cached results and run no test.
   local -x GOFLAGS="$GOFLAGS -count=1 -skip=/(Trickle|Out|Restart|Zombie|Writes|Faults|Input|NewGroup|Stop)"
   new_project
-  (unset GIT_ALLOW_PROTOCOL; follow "$readme" 'git -c ')
+  follow_setup
   cd kafkatest || exit
   echo "package kafkatest; import _ \"$project/internal/price\"" > internal_test.go
-  require_like clients/kgotest github.com/twmb/franz-go # with this version, it reuses an earlier build
   follow_page "$readme" 'Test your consumer' 'Run Kafka locally'
   (
     follow_page "$docs/tutorial.md" '1. Create a folder' '4. Search for a bug'
@@ -146,6 +180,10 @@ check_published() ( # needs the command in GOBIN
   unset GOPRIVATE GIT_CONFIG_COUNT
   check_command_route
   check_test_module_route
+  check_setup_with_client kgotest github.com/twmb/franz-go{,/pkg/kgo} TestFranzGo
+  check_setup_with_client saramatest github.com/IBM/sarama{,} TestSarama
+  check_setup_with_client kafkagotest github.com/segmentio/kafka-go{,} TestKafkaGo
+  check_manual_route
   echo "go install and an importer's go mod tidy work after fakekafka run and after a test module"
   check_main_module_route 'Replace lines'
   check_user_fails install_command 'replace directives'
