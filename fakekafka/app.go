@@ -19,6 +19,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/run/leftovers"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -118,6 +119,10 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		Describe:   a.describe,
 		ErrorsFail: k.errorsFail,
 		Ending:     func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
+		AwaitRestart: func(ctx context.Context) bool {
+			h := k.core.Options.Harness
+			return h != nil && h.AwaitRestart != nil && h.AwaitRestart(ctx, name)
+		},
 		Ended: func() {
 			if p := a.Process(); p != nil {
 				p.link.Ended()
@@ -160,6 +165,9 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	var err error
 	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, in.Crashed); err != nil {
 		return supervisor.Program{}, err
+	}
+	if a.k.core.Options.Harness != nil && leftovers.KeepsPorts {
+		p.link.HandOverPorts(func(count int, release func()) { leftovers.Keep(in.Label, count, release) })
 	}
 	var previous *process.Link
 	if last := a.Process(); last != nil {

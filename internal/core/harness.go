@@ -14,6 +14,9 @@ type Harness struct {
 	// BeforeStep, if set, is called before each call of a process to another system. It may block. Its
 	// error replaces the call.
 	BeforeStep func(p Process, name string, call Call) error
+	// AwaitRestart, if set, is called before the restart of a failed process. It may block until ctx ends.
+	// If it returns true, it replaces the usual backoff.
+	AwaitRestart func(ctx context.Context, process string) bool
 	// AcceptsErrors turns NoProcessErrors off.
 	AcceptsErrors atomic.Bool
 	// ChildPanicsFail makes the panic of a Go child fail a run without faults, even if errors do not.

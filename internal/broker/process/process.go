@@ -81,8 +81,9 @@ type Link struct {
 	beforeStop *Link   // the state at Stopped, until StartAgain; Registry.mu guards it
 
 	portsMu      sync.Mutex
-	returned     bool   // the application's code no longer runs
-	releasePorts func() // set by CutOff
+	returned     bool                            // the application's code no longer runs
+	releasePorts func()                          // set by CutOff
+	keepPorts    func(count int, release func()) // see HandOverPorts; may be nil
 }
 
 // Open gives a new incarnation its addresses. handle represents it in fault rules, and the functions are
@@ -130,7 +131,30 @@ func (l *Link) CutOff() {
 	l.limit.Stop()
 	l.portsMu.Lock()
 	defer l.portsMu.Unlock()
-	l.releasePorts = l.reg.Servers.RemoveListener(l.listener, "its process has ended", !l.returned)
+	l.releasePorts = l.reg.Servers.RemoveListener(l.listener, "its process has ended", !l.returned || l.keepPorts != nil)
+	l.giveUpPorts()
+}
+
+// HandOverPorts makes keep decide when the incarnation's ports become free. It is called once, when
+// they would otherwise be released.
+func (l *Link) HandOverPorts(keep func(count int, release func())) {
+	l.portsMu.Lock()
+	defer l.portsMu.Unlock()
+	l.keepPorts = keep
+}
+
+// giveUpPorts does nothing until both CutOff and Returned have been called. It requires l.portsMu.
+func (l *Link) giveUpPorts() {
+	release := l.releasePorts
+	if release == nil || !l.returned {
+		return
+	}
+	l.releasePorts = nil
+	if l.keepPorts != nil {
+		l.keepPorts(l.listener.PortCount(), release)
+	} else {
+		release()
+	}
 }
 
 // Returned must be called when the application's code no longer runs, before or after CutOff.
@@ -138,9 +162,7 @@ func (l *Link) Returned() {
 	l.portsMu.Lock()
 	defer l.portsMu.Unlock()
 	l.returned = true
-	if l.releasePorts != nil {
-		l.releasePorts()
-	}
+	l.giveUpPorts()
 }
 
 // drainLimit bounds Drain, since an application may leave a connection open.

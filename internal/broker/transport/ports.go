@@ -84,3 +84,6 @@ func (l *Listener) retirePorts(closeSockets func(), reserve bool) (release func(
 	}
 	return ports.Reserve(l.ports, open, retire)
 }
+
+// PortCount returns the number of TCP ports that a removed listener has had.
+func (l *Listener) PortCount() int { return len(l.ports) }

@@ -12,8 +12,29 @@ const descriptors = "/proc/self/fd"
 
 // A descriptorSet notices new descriptors with one system call: poll reports those that are not open.
 type descriptorSet struct {
-	isOpen []bool // by descriptor
-	polls  []unix.PollFd
+	isOpen    []bool // by descriptor
+	polls     []unix.PollFd
+	isIgnored map[int]bool
+}
+
+// IgnoreDescriptor keeps the clock from inspecting a socket that carries no data, because each tick
+// costs time for each descriptor. Call end before you close it.
+func IgnoreDescriptor(fd int) (end func()) {
+	clock.Lock()
+	defer clock.Unlock()
+	s := &clock.sockets.open
+	if s.isIgnored == nil {
+		s.isIgnored = map[int]bool{}
+	}
+	s.isIgnored[fd] = true
+	return func() {
+		clock.Lock()
+		defer clock.Unlock()
+		delete(s.isIgnored, fd)
+		if fd < len(s.polls) {
+			s.polls[fd].Fd, s.isOpen[fd] = int32(fd), false
+		}
+	}
 }
 
 func (s *descriptorSet) has(fd int) bool { return fd < len(s.isOpen) && s.isOpen[fd] }
@@ -28,6 +49,9 @@ func (s *descriptorSet) reset(fds []int) {
 	}
 	for _, fd := range fds {
 		s.isOpen[fd] = true
+		if s.isIgnored[fd] {
+			s.polls[fd].Fd = -1 // poll skips it
+		}
 	}
 	s.hasGrown() // the list includes the descriptor through which it was read
 }

@@ -23,4 +23,5 @@ func (Mark) RealTimers() string                               { return "" }
 func TimeLeft() (time.Duration, bool)                         { return 0, false }
 func AfterReal(d time.Duration, fn func()) (stop func() bool) { return time.AfterFunc(d, fn).Stop }
 func Tags() string                                            { return "" }
+func IgnoreDescriptor(int) func()                             { return func() {} }
 func NoteConnection()                                         {}

@@ -83,7 +83,7 @@ func (t *socketTable) scan(isPaced bool) {
 	fds := watchdog.Numbers(descriptors)
 	for _, fd := range fds {
 		var stat unix.Stat_t
-		if unix.Fstat(fd, &stat) != nil {
+		if t.open.isIgnored[fd] || unix.Fstat(fd, &stat) != nil {
 			continue
 		}
 		if stat.Mode&unix.S_IFMT != unix.S_IFSOCK {

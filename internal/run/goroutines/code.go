@@ -32,6 +32,12 @@ const (
 	ShopifySarama = "github.com/Shopify/sarama."
 )
 
+func isKafkaClient(function string) bool {
+	const confluent = "github.com/confluentinc/confluent-kafka-go"
+	hasPrefix := func(prefix string) bool { return strings.HasPrefix(function, prefix) }
+	return slices.ContainsFunc([]string{FranzGo, KafkaGo, Sarama, ShopifySarama, confluent}, hasPrefix)
+}
+
 // resultChannel names the channel to which a function of sarama sends results for the application.
 // It returns "" for other functions.
 func resultChannel(function string) string {

@@ -36,11 +36,25 @@ func profile() map[Label][]group {
 // IsIn reports whether a goroutine with the label is in a call of a function, which is given with its
 // import path. It briefly stops the program.
 func (l Label) IsIn(function string) bool {
-	for _, g := range profile()[l] {
+	return anyCalls(profile()[l], func(name string) bool { return name == function })
+}
+
+// WithKafkaClient returns the labels that have a goroutine in the code of a Kafka client. It briefly
+// stops the program.
+func WithKafkaClient() map[Label]bool {
+	labels := map[Label]bool{}
+	for label, groups := range profile() {
+		labels[label] = anyCalls(groups, isKafkaClient)
+	}
+	return labels
+}
+
+func anyCalls(groups []group, fits func(function string) bool) bool {
+	for _, g := range groups {
 		for frames, more := runtime.CallersFrames(g.stack), true; more; {
 			var f runtime.Frame
 			f, more = frames.Next()
-			if f.Function == function {
+			if fits(f.Function) {
 				return true
 			}
 		}

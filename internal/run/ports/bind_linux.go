@@ -8,12 +8,17 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"sync"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
+
+// CanHold reports whether the system can hold a port that refuses connections.
+const CanHold = true
 
 // listenExclusive binds without SO_REUSEADDR, so it fails if any other socket has the port. It sets
 // the option afterwards, or the listener's closed connections would block the next bind.
@@ -69,5 +74,15 @@ func bindOnly(addr netip.AddrPort, yields bool) (io.Closer, error) {
 		unix.Close(fd)
 		return nil, err
 	}
-	return os.NewFile(uintptr(fd), addr.String()), nil
+	return &heldPort{os.NewFile(uintptr(fd), addr.String()), sync.OnceFunc(faketime.IgnoreDescriptor(fd))}, nil
+}
+
+type heldPort struct {
+	socket       *os.File
+	stopIgnoring func()
+}
+
+func (p *heldPort) Close() error {
+	p.stopIgnoring()
+	return p.socket.Close()
 }

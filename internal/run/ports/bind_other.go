@@ -11,6 +11,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
+// CanHold reports whether the system can hold a port that refuses connections.
+const CanHold = false
+
 // listenExclusive needs no option, because no program holds a port without listening on it.
 func listenExclusive(lc net.ListenConfig, addr string) (net.Listener, error) {
 	return sockets.ListenWith(lc, addr)

@@ -85,10 +85,13 @@ func (k *Keeper) Retire(host string, port int32, keep bool) {
 	}
 }
 
-// maxRetired is lower in a narrow range, where clients need the ports for their own connections.
-func maxRetired() int {
+func maxRetired() int { return MaxHeld(256) }
+
+// MaxHeld lowers a limit on held ports in a narrow range, where clients need the ports for their own
+// connections.
+func MaxHeld(limit int) int {
 	first, last := dynamicRange()
-	return min(256, 1+int(last-first)/8)
+	return min(limit, 1+int(last-first)/8)
 }
 
 // IsRetired reports whether an address overlaps one of the latest that were retired.

@@ -52,6 +52,9 @@ type Config struct {
 	// nothing is restarted automatically, and only a panic or a missing program is a failure,
 	// unless ErrorsFail is true.
 	Ending func() bool
+	// AwaitRestart, if set, is called before each automatic restart. It may block until ctx ends. If it
+	// returns true, it replaces the backoff.
+	AwaitRestart func(ctx context.Context) bool
 	// Describe, if set, returns the State of a StuckError.
 	Describe func() string
 	// StopLimit bounds a graceful stop.
@@ -275,6 +278,9 @@ func (s *Supervisor) supervise(t *term, in *Incarnation) {
 			return
 		}
 		if time.Since(began) > healthyAfter {
+			backoff = minBackoff
+		}
+		if s.cfg.AwaitRestart != nil && s.cfg.AwaitRestart(t.ctx) {
 			backoff = minBackoff
 		}
 		if concurrent.ClosedWithin(t.ctx.Done(), backoff) || s.cfg.Ending() {
