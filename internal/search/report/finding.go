@@ -122,20 +122,25 @@ func (f Finding) Replay() []shell.Line {
 	if f.Command != nil {
 		return f.Command
 	}
-	return shell.Lines(f.testCommand)
+	return TestCommand(f.Test, ReplayVariable, f.Schedule.String())
 }
 
-// testCommand returns the call of go test that replays the finding.
-func (f Finding) testCommand(sh shell.Shell) string {
+// TestCommand returns the call of go test that runs one test with an environment variable, for each
+// of the system's shells.
+func TestCommand(test, variable, value string) []shell.Line {
+	return shell.Lines(func(sh shell.Shell) string { return testCommand(sh, test, variable, value) })
+}
+
+func testCommand(sh shell.Shell, test, variable, value string) string {
 	quote := regexp.QuoteMeta
 	if sh != shell.POSIX {
 		quote = quoteAsNumbers
 	}
-	pattern := "^" + strings.ReplaceAll(quote(f.Test), "/", "$/^") + "$"
+	pattern := "^" + strings.ReplaceAll(quote(test), "/", "$/^") + "$"
 	if faketime.Enabled { // the shell is a POSIX one
-		return "CGO_ENABLED=0 " + sh.WithVariable(ReplayVariable, f.Schedule.String(), "go", "test", "-tags", faketime.Tags(), "-run", pattern)
+		return "CGO_ENABLED=0 " + sh.WithVariable(variable, value, "go", "test", "-tags", faketime.Tags(), "-run", pattern)
 	}
-	return sh.WithVariable(ReplayVariable, f.Schedule.String(), "go", "test", "-run", pattern)
+	return sh.WithVariable(variable, value, "go", "test", "-run", pattern)
 }
 
 // quoteAsNumbers is like regexp.QuoteMeta, but leaves no character that a shell could interpret.

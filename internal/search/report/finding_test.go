@@ -13,9 +13,9 @@ func TestReplayCommandQuotesTheTestName(t *testing.T) {
 	faults, err := schedule.Parse("delay:a%2Fb/Fetch/in#1")
 	require.NoError(t, err)
 	f := Finding{Schedule: faults, Test: "TestA/it's_($x)"}
-	require.Equal(t, `FAKEKAFKA_REPLAY='delay:a%2Fb/Fetch/in#1' go test -run '^TestA$/^it'\''s_\(\$x\)$'`, f.testCommand(shell.POSIX))
+	require.Equal(t, `FAKEKAFKA_REPLAY='delay:a%2Fb/Fetch/in#1' go test -run '^TestA$/^it'\''s_\(\$x\)$'`, testCommand(shell.POSIX, f.Test, ReplayVariable, f.Schedule.String()))
 	for _, sh := range []shell.Shell{shell.PowerShell, shell.Cmd} {
-		require.Equal(t, `cmd /c "set FAKEKAFKA_REPLAY=delay:a%2Fb/Fetch/in#1&& go test -run ^^TestA$/^^it\x{27}s_\x{28}\x{24}x\x{29}$"`, f.testCommand(sh))
+		require.Equal(t, `cmd /c "set FAKEKAFKA_REPLAY=delay:a%2Fb/Fetch/in#1&& go test -run ^^TestA$/^^it\x{27}s_\x{28}\x{24}x\x{29}$"`, testCommand(sh, f.Test, ReplayVariable, f.Schedule.String()))
 	}
 	require.Regexp(t, "^"+quoteAsNumbers(f.Test)+"$", f.Test)
 }
