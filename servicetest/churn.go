@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/exitnote"
@@ -14,15 +15,17 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// A churner plays the rounds of a plan. It never stops instance a, so that each round meets what the
-// earlier ones have left behind.
+// A churner plays the rounds of a plan. It keeps instance a running through them, so that each round
+// meets what the earlier ones have left behind.
 type churner struct {
 	*testbed
 	exitNote *exitnote.Note
 	played   []plan.Round
 	samples  []growth.Sample // one before each round, and one after the last
 	outages  int
-	risks    []string // the formats of those that were logged
+	isCalm   bool // the latest round has ended with the rules of an undisturbed run
+	aim      aim
+	replay   []string // the commands that repeat the rounds, if their seed is not fixed
 }
 
 // longestTimer exceeds the usual idle timeouts and delays of retries.
@@ -30,17 +33,19 @@ const longestTimer = 65 * time.Minute
 
 func shortChurn(b *testbed) {
 	c := startChurn(b)
-	if c.play(plan.Short(b.seed, b.choices())...) {
+	if c.play(plan.Short(b.seeds.rounds, b.choices())...) {
 		c.suspectLeaks()
 		if len(c.observer.OtherInput()) > 0 {
 			c.play(plan.Round{Event: plan.Quiet, Length: b.timeouts.Short})
 		}
+		c.aimCrash()
 	}
 }
 
 func longChurn(b *testbed) {
-	if c := startChurn(b); c.play(plan.Long(b.seed, b.choices())...) {
+	if c := startChurn(b); c.play(plan.Long(b.seeds.rounds, b.choices())...) {
 		c.checkLeaks()
+		c.aimCrash()
 	}
 }
 
@@ -78,8 +83,11 @@ func (b *testbed) choices() (c plan.Choices) {
 }
 
 func startChurn(b *testbed) *churner {
-	c := &churner{testbed: b, exitNote: exitnote.Start(os.Stderr)}
+	c := &churner{testbed: b, exitNote: exitnote.Start(os.Stderr), replay: b.seeds.replay(b.t.Name())}
 	b.t.Cleanup(c.exitNote.Discard)
+	if c.mayCrash() {
+		c.aim.sightings, b.afterObserve = map[int]int{}, c.watchCommits
+	}
 	b.commitFirstOffsets()
 	b.input.SendToAll(b.profile.burst()) // pools grow before the first sample
 	b.event("one instance had started, and nothing was disturbed")
@@ -105,7 +113,13 @@ func (c *churner) play(rounds ...plan.Round) bool {
 		group, news, a := c.g.State(), c.watchGroup(), c.apps["a"].Process()
 		mark := c.checker.Mark()
 		c.playRound(r)
-		c.awaitRetries()
+		if c.aim.state == aiming {
+			c.finishAiming()
+		}
+		if c.hasHit() {
+			return false
+		}
+		c.awaitRetries(c.handledSoFar())
 		c.catchUp(mark)
 		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
 			c.checkExpiries(r, group, news())
@@ -120,26 +134,42 @@ func (c *churner) play(rounds ...plan.Round) bool {
 func (c *churner) begin(r plan.Round) {
 	c.endEvent()
 	c.played = append(c.played, r)
-	text := c.describeRound(len(c.played))
-	c.note(report.Note{Text: text, Round: fmt.Sprint(len(c.played), " ", r.Brief())})
-	c.exitNote.Set(fmt.Sprintf("servicetest: the latest event of %s: %s", c.t.Name(), text))
+	c.announce(report.Note{Text: c.describeRound(len(c.played)), Round: fmt.Sprint(len(c.played), " ", r.Brief())})
 	c.setRules(rulesOfRound(r))
 	c.disturb()
-}
-
-func (c *churner) describeRound(number int) string {
-	return fmt.Sprintf("in round %d of seed %d, %s", number, c.seed, c.played[number-1])
-}
-
-// logRisk logs each kind of risk once.
-func (c *churner) logRisk(format string, args ...any) {
-	if !slices.Contains(c.risks, format) {
-		c.risks = append(c.risks, format)
-		c.t.Logf("servicetest: risk: "+format, args...)
+	c.isCalm = false
+	if c.aim.state == armed {
+		c.aim.state = aiming
 	}
 }
 
+// announce names an event in the report, and after a panic that ends the test binary.
+func (c *churner) announce(n report.Note) {
+	c.note(n)
+	text := fmt.Sprintf("servicetest: the latest event of %s: %s", c.t.Name(), n.Text)
+	c.exitNote.Set(strings.Join(append([]string{text}, c.replay...), "; "))
+}
+
+func (c *churner) describeRound(number int) string {
+	return fmt.Sprintf("in round %d of seed %d, %s", number, c.seeds.rounds, c.played[number-1])
+}
+
 func (c *churner) hasPeer() bool { return c.apps["b"] != nil && !c.isStopped["b"] }
+
+// setPeer plays a round that starts or ends instance b, if that is needed.
+func (c *churner) setPeer(isWanted bool) {
+	switch {
+	case isWanted == c.hasPeer():
+	case isWanted:
+		c.play(plan.Round{Event: plan.Start})
+	case c.mayCrash():
+		c.play(plan.Round{Event: plan.Crash})
+	default:
+		c.play(plan.Round{Event: plan.Stop})
+	}
+}
+
+func (c *churner) mayCrash() bool { return slices.Contains(c.choices().Events, plan.Crash) }
 
 // sendWave sends input to all partitions, and waits for its results. The group must then stay stable for d.
 func (c *churner) sendWave(d time.Duration) {
@@ -162,12 +192,13 @@ func (c *churner) calm(whyOnce string) {
 	}
 	c.setRules(r)
 	c.checker.Calm()
+	c.isCalm = true
 }
 
 // awaitRetries gives more time to a service that may have moved input to a retry topic. Repeated failures
 // can lead to one with a delay of minutes.
-func (c *churner) awaitRetries() {
-	limit, isHandled := c.timeouts.Long, c.handledSoFar()
+func (c *churner) awaitRetries(isHandled func() bool) {
+	limit := c.timeouts.Long
 	if faketime.Enabled {
 		limit = max(limit, longestTimer)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/text/shell"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -33,6 +34,7 @@ func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
 // An outcome is the result of a subtest or of the probe.
 type outcome struct {
 	problems []*report.Problem
+	risks    []report.Risk
 	skipped  bool
 	log      []string
 	runs     tally
@@ -45,6 +47,7 @@ func (o *outcome) has(kind verdict.Kind) bool {
 // add adds a later run.
 func (o *outcome) add(next outcome) {
 	o.problems = append(o.problems, next.problems...)
+	o.risks = append(o.risks, next.risks...)
 	o.skipped, o.log = next.skipped, next.log
 	o.runs.add(next.runs)
 }
@@ -60,9 +63,10 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	res := capture.Run(config, func(t *capture.T) {
 		k := fakekafka.Start(t, s.options(sub.rules, core.Option(func(o *core.Options) (err error) {
 			o.Harness.WrapContext, o.Harness.BeforeStep = b.checks.wrap, b.calls.before
+			o.Harness.AwaitRestart = b.backoff.await
 			if sub.isChurn {
-				o.Broker.Seed = s.seed   // the IDs of the members decide their partitions
-				o.NoProcessErrors = true // setRules turns it on and off
+				o.Broker.Seed = s.seeds.cluster // the IDs of the members decide their partitions
+				o.NoProcessErrors = true        // setRules turns it on and off
 			}
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
@@ -76,7 +80,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		}()
 		b.run(t, k, sub.play)
 	})
-	o := outcome{problems: b.noted, skipped: res.Skipped, log: res.Log, runs: tally{done: 1}}
+	o := outcome{problems: b.noted, risks: b.risks, skipped: res.Skipped, log: res.Log, runs: tally{done: 1}}
 	failure := res.Failure
 	switch {
 	case b.wasSkipped && b.wasInterrupted: // the user's cleanups may expect a complete run
@@ -101,6 +105,13 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		o.runs = tally{left: 1}
 	}
 	return o
+}
+
+func replayLines(commands []shell.Line) (lines []string) {
+	for _, line := range commands {
+		lines = append(lines, line.Label("replay")+": "+line.Text)
+	}
+	return lines
 }
 
 func lastLines(log []string) []string { return log[max(0, len(log)-report.LogLines):] }

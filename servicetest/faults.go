@@ -31,6 +31,7 @@ type faultSearch struct {
 	known    knowledge // the first run adds to it
 	hasRun   bool
 	problems []*report.Problem // of the first run
+	risks    []report.Risk
 	firstT   *capture.T
 	total    summary
 }
@@ -132,6 +133,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.total.add(b.summary())
+	f.risks = append(f.risks, b.risks...)
 	if isFirst {
 		f.known, f.problems, f.firstT = known.with(b), b.noted, t
 	} else if len(news) > 0 && len(faults) > 0 {
@@ -141,7 +143,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 
 // outcome turns the result of the search into problems, and logs what it has covered.
 func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport.Report, err error) outcome {
-	o := outcome{problems: f.problems}
+	o := outcome{problems: f.problems, risks: f.risks}
 	if len(f.problems) > 0 {
 		f.problems[len(f.problems)-1].Later = f.firstT.Result().Later
 	}
@@ -249,9 +251,7 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 		first = append(first, fmt.Sprintf("another cause: %s (%s)", f.Others[0].Diagnosis(), f.Others[0].Schedule))
 	}
 	p.Facts = slices.Concat(first, p.Facts)
-	for _, line := range f.Replay() {
-		p.Replay = append(p.Replay, line.Label("replay")+": "+line.Text)
-	}
+	p.Replay = append(p.Replay, replayLines(f.Replay())...)
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
 	p.Timeline = steps[:min(len(steps), report.TimelineRows+2)]
 	if f.Focus.Log+1 < len(f.Log) {

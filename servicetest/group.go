@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -14,12 +13,12 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
@@ -180,16 +179,6 @@ func (b *testbed) failExpired(e fakekafka.Event) {
 	b.failGroup(nil, nil, "a member of instance %q expired without any fault: %s", e.ClientID, e.Cause)
 }
 
-// watchGroup returns a function that returns the group's events since its previous call, or since this one.
 func (b *testbed) watchGroup() (news func() []fakekafka.Event) {
-	c := core.Of(b.k)
-	next := c.LastEvents(b.service.Group, math.MaxInt64, 0).End
-	return func() (events []fakekafka.Event) {
-		last := c.LastEvents(b.service.Group, next, math.MaxInt)
-		next = last.End
-		for _, e := range last.Events {
-			events = append(events, e.Event)
-		}
-		return events
-	}
+	return traffic.WatchGroup(b.k, b.service.Group)
 }

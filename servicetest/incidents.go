@@ -54,13 +54,21 @@ func (b *testbed) expire(name string) (resume func()) {
 
 // restartBrokers makes all brokers refuse connections for d, and calls during at the start of that time.
 func (b *testbed) restartBrokers(d time.Duration, during func()) {
-	var brokers sync.WaitGroup
-	b.t.Cleanup(brokers.Wait)
+	endBackoff := func() {}
+	if d >= longOutageTime {
+		endBackoff = b.backoff.beginOutage()
+	}
+	var brokers, outage sync.WaitGroup
+	b.t.Cleanup(outage.Wait)
 	for _, broker := range core.Of(b.k).Brokers() {
 		brokers.Go(func() { _ = b.k.Broker(broker.ID).RestartAfter(d) })
 	}
+	outage.Go(func() {
+		brokers.Wait()
+		endBackoff()
+	})
 	during()
-	b.meanwhile(brokers.Wait)
+	b.meanwhile(outage.Wait)
 }
 
 // topics omits those of Kafka and of the schema registry.

@@ -104,6 +104,10 @@ func (c *churner) growsWithKeys(r growth.Resource) bool {
 
 // requireRelease waits for the idle timeouts of a resource, and fails the run unless it shrinks.
 func (c *churner) requireRelease(r growth.Resource, rise growth.Rise, facts string, extra int) {
+	if !slices.Contains(c.choices().Events, plan.Quiet) {
+		c.logSuspect(r, facts+"; only a time without input can tell a leak from a pool, and Skip names Trickle")
+		return
+	}
 	peak, idle := c.latest().Counts[r], plan.Round{Event: plan.Quiet, Length: longestTimer}
 	if !c.play(idle) || c.latest().Counts[r] < peak-extra/4 {
 		return
@@ -119,12 +123,7 @@ func (c *churner) requireRelease(r growth.Resource, rise growth.Rise, facts stri
 func (c *churner) repeat(r growth.Resource, rise growth.Rise, blocks ...int) (facts string, extra int) {
 	const largestPool = 2000
 	cycle := slices.DeleteFunc(slices.Clone(c.played[rise.From:rise.To]), func(r plan.Round) bool { return r.Event >= plan.HungCall })
-	switch needsPeer := c.samples[rise.From].State.HasPeer; {
-	case needsPeer && !c.hasPeer():
-		c.play(plan.Round{Event: plan.Start})
-	case !needsPeer && c.hasPeer():
-		c.play(plan.Round{Event: plan.Crash})
-	}
+	c.setPeer(c.samples[rise.From].State.HasPeer)
 	first, times := c.latest(), 0
 	for _, n := range blocks {
 		before := c.latest().Counts[r]

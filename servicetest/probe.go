@@ -195,7 +195,7 @@ func (p *profile) awaitBriefly(b *testbed, n int) bool {
 	defer func(usual wait.Timeouts) { b.timeouts = usual }(b.timeouts)
 	limit := 2*time.Second + time.Duration(min(n, 4))*p.startup
 	b.timeouts = wait.Timeouts{Short: limit, Long: limit}
-	return b.pollInput(b.handledSoFar()) == nil
+	return b.pollInput(b.checker.Mark(), b.handledSoFar()) == nil
 }
 
 func timed(fn func()) time.Duration {

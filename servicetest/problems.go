@@ -17,9 +17,9 @@ import (
 // findings are what a run has shown so far.
 type findings struct {
 	noted          []*report.Problem // those after which the run has gone on
-	risk           *report.Problem   // the first finding that only Strict would fail
-	ignored        *report.Problem   // the first unknown output since the event, if the rules allow it
-	hasFailed      bool              // with a problem of its own
+	risks          []report.Risk
+	ignored        *report.Problem // the first unknown output since the event, if the rules allow it
+	hasFailed      bool            // with a problem of its own
 	wasSkipped     bool
 	wasInterrupted bool // the suite has skipped it, and not the user
 }
@@ -63,12 +63,16 @@ func (b *testbed) evidence() *report.Evidence {
 func (b *testbed) check(findings []verdict.Finding) {
 	for _, f := range findings {
 		switch severity := b.severityOf(f); {
+		case f.Rule == verdict.LateCommit:
+			if !b.hasRisk(lateCommitRisk) {
+				b.logRisk(lateCommitRisk, b.evidence().Describe(f).Headline)
+			}
 		case severity == failing && !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
-		case severity == risky && b.risk == nil:
-			b.risk = b.evidence().Describe(f)
-			b.evidence().Explain(b.risk, f.Input)
-			b.t.Logf("servicetest: risk: %s, after this event: %s; that fails with Strict", b.risk.Headline, b.risk.Event)
+		case severity == risky && !b.hasRisk(strictRisk):
+			p := b.evidence().Describe(f)
+			b.evidence().Explain(p, f.Input)
+			b.logRisk(strictRisk, p.Headline, p.Event)
 		case f.Rule == verdict.UnknownOutput && b.ignored == nil:
 			b.ignored = b.evidence().Describe(f)
 		}

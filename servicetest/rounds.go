@@ -11,12 +11,16 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 )
 
 // This file plays one round of a plan, up to the end of its condition.
 
 func (c *churner) playRound(r plan.Round) {
 	if r.IsSteady() || r.Event == plan.Quiet {
+		if c.isCalm { // the end of a series of rounds has restored the subtest's rules
+			c.calm("")
+		}
 		c.sendWave(heartbeatTime) // each client has now noticed the previous round
 	}
 	c.begin(r)
@@ -55,7 +59,9 @@ func (c *churner) playIncident(r plan.Round) {
 	timer := time.AfterFunc(limit, end)
 	defer timer.Stop()
 	send()
-	c.linger(r.Lead, never)
+	if c.linger(r.Lead, c.hasHit) {
+		return
+	}
 
 	switch r.Event {
 	case plan.Start:
@@ -64,7 +70,8 @@ func (c *churner) playIncident(r plan.Round) {
 	case plan.Stop:
 		mustLeave := r.Condition == plan.Healthy && r.Input != plan.Burst && !c.staysByDesign("b")
 		c.end("b")
-		if mustLeave && len(display.MembersNamed(c.g.State(), "b")) > 0 { // checkLeft would count earlier crashes too
+		remains := len(display.MembersNamed(c.g.State(), "b")) > 0 // checkLeft would count earlier crashes too
+		if mustLeave && remains && !c.hasHit() {
 			c.checkLeft("b")
 		}
 		c.apps["b"].Process().Expire() // a static member would keep its partitions
@@ -115,7 +122,8 @@ func (c *churner) streamSteadily() {
 	c.window, c.gap = c.profile.backlog(), max(timer/time.Duration(round), 4*c.profile.perRecord)
 	for range 2 {
 		c.input.SendToAll(1)
-		c.awaitDone()
+		isDone := c.doneSoFar()
+		c.await(func() bool { return isDone() || c.hasHit() })
 	}
 }
 
@@ -189,6 +197,7 @@ func (c *churner) addPartitions(limit time.Duration) {
 			c.t.Log("servicetest: cannot check input in the new partitions, because Service.Input has no new key for them")
 		}
 	} else if !c.endsInFlood() {
-		c.logRisk("the service has not read the new partitions of %s within %s", c.service.In, limit)
+		remedy := report.RemedyForNewPartitions(c.profile.requests.Library)
+		c.logRisk("the service has not read the new partitions of %s within %s; %s", c.service.In, limit, remedy)
 	}
 }

@@ -56,6 +56,11 @@ var (
 		duplicates: ignored, restarts: afterAnyEnd, childPanicsFail: true,
 		ignoresWrongResults: true, ignoresCommits: true,
 	}
+	// aimedCrashRules accept whatever follows the last crash of Churn, except a loss or a panic.
+	aimedCrashRules = rules{
+		duplicates: ignored, restarts: afterAnyEnd,
+		ignoresWrongResults: true, ignoresCommits: true, endsWithCrash: true,
+	}
 )
 
 // rulesOfRound returns the rules of the subtests that have the condition and the event of a round.

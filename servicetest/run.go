@@ -5,6 +5,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/run/leftovers"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -53,6 +54,7 @@ func Run(t *testing.T, service Service) {
 		t.Fatalf("servicetest: %v", err)
 	}
 	defer s.cancel()
+	defer leftovers.Sweep()
 
 	subtests := service.subtests()
 	if !s.probe() {
@@ -96,5 +98,8 @@ func (s *suite) summarize() {
 	}
 	if summary := s.report.Summary(); summary != "" {
 		t.Error("servicetest: " + strings.TrimSuffix(summary, "\n"))
+	}
+	if risks := s.report.Risks(); risks != "" {
+		t.Log("servicetest: " + strings.TrimSuffix(risks, "\n"))
 	}
 }

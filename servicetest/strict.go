@@ -10,7 +10,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/exitnote"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -89,6 +91,9 @@ const (
 	defaultStopLimit = 30 * time.Second // the default of Kubernetes
 )
 
+// franzLeave is the function in which franz-go's Close waits for the brokers.
+const franzLeave = goroutines.FranzGo + "pkg/kgo.(*Client).LeaveGroupContext"
+
 // longOutage stops the busy instance and starts it again, while the idle one must outlast the outage.
 func longOutage(b *testbed) {
 	outage(b, longOutageTime, func(busy string) {
@@ -106,7 +111,11 @@ func longOutage(b *testbed) {
 				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, which began while the brokers were unreachable", busy, b.stopLimit),
 				Facts:    []string{fmt.Sprintf("to accept a slower stop, put a WaitLimit above %s in Service.Options", b.stopLimit)},
 			}
-			b.reportWait(p, nil, diagnose.Wait{For: diagnose.ProcessesOnly, Process: b.k.Name(busy), Unfinished: true}, nil)
+			if label, _ := core.Of(b.k).Resources(app.Process()); label.IsIn(franzLeave) {
+				p.Cause = report.SlowCloseOfFranzGo
+			}
+			w := diagnose.Wait{For: diagnose.ProcessesOnly, Process: b.k.Name(busy), Unfinished: true}
+			b.reportWait(p, nil, w, nil)
 			app.Crash()
 		}
 		<-stopped
@@ -123,11 +132,10 @@ func (s *suite) checkAcks(t *testing.T) outcome {
 	case !writes.HasWritten:
 		t.Skip("cannot check, because the service has written to no topic in the probe")
 	case writes.WeakTopic != "":
-		return outcome{problems: []*report.Problem{{Kind: verdict.Risk, Signature: "acks", Headline: weakAcks(writes.WeakTopic, writes.WeakAcks) + "; use acks=all"}}}
+		headline := fmt.Sprintf(weakAcks+"; use acks=all", writes.WeakTopic, writes.WeakAcks)
+		return outcome{problems: []*report.Problem{{Kind: verdict.Risk, Signature: "acks", Headline: headline}}}
 	}
 	return outcome{}
 }
 
-func weakAcks(topic string, acks int16) string {
-	return fmt.Sprintf("the service writes to %s with acks=%d, so the failure of a leader can lose output", topic, acks)
-}
+const weakAcks = "the service writes to %s with acks=%d, so the failure of a leader can lose output"

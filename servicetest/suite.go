@@ -1,7 +1,6 @@
 package servicetest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +26,7 @@ import (
 type suite struct {
 	t         *testing.T
 	service   Service
-	seed      uint64 // of Churn
+	seeds     churnSeeds
 	began     faketime.Mark
 	realStart time.Time
 
@@ -56,12 +55,16 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 	if err := errors.Join(service.validate(), err); err != nil {
 		return nil, err
 	}
+	seeds, err := chooseSeeds(o.Broker.Seed)
+	if err != nil {
+		return nil, err
+	}
 	short := defaultLimit
 	if o.WaitLimitSet {
 		short = o.WaitLimit
 	}
 	s := &suite{
-		t: t, service: service, seed: cmp.Or(o.Broker.Seed, 1), began: faketime.NewMark(), realStart: faketime.RealNow(),
+		t: t, service: service, seeds: seeds, began: faketime.NewMark(), realStart: faketime.RealNow(),
 		// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
 		timeouts:         wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)},
 		stopLimit:        max(defaultStopLimit, short),
@@ -137,6 +140,9 @@ func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runs.add(o.runs)
+	for _, risk := range o.risks {
+		s.report.AddRisk(sub.name, risk)
+	}
 	slices.SortStableFunc(o.problems, func(a, b *report.Problem) int { return int(a.Kind - b.Kind) })
 	var whole []string
 	for _, p := range o.problems {
@@ -149,6 +155,9 @@ func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 		}
 		if hint := s.began.Unpaced(); hint != "" {
 			p.Facts = slices.Concat([]string{hint}, p.Facts)
+		}
+		if sub.isChurn {
+			p.Replay = s.seeds.replay(t.Name())
 		}
 		text := "servicetest: " + s.report.Add(sub.name, p)
 		if t == s.t {

@@ -38,12 +38,15 @@ type testbed struct {
 	isStopped  map[string]bool // the instances that must stay down
 	checks     checks
 	calls      calls
+	backoff    backoff
 	maxMembers int           // that the group has had
 	window     int           // waits send more input while fewer than this many results are missing
 	gap        time.Duration // the least time between two such sends
 	sentAt     time.Time
 	past       []pastRules
 	isSettling bool // it is waiting for a stable group
+
+	afterObserve func() // each step calls it; may be nil
 }
 
 // conditions are what a testbed gets from its suite.
@@ -52,7 +55,7 @@ type conditions struct {
 	rules     rules
 	profile   profile
 	known     knowledge
-	seed      uint64
+	seeds     churnSeeds
 	began     faketime.Mark
 	timeouts  wait.Timeouts
 	stopLimit time.Duration     // in an outage
@@ -62,7 +65,7 @@ type conditions struct {
 
 func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testbed {
 	c := conditions{
-		service: s.service, rules: r, profile: s.profile, known: known, seed: s.seed,
+		service: s.service, rules: r, profile: s.profile, known: known, seeds: s.seeds,
 		timeouts: s.timeouts, stopLimit: s.stopLimit, began: s.began, ctx: ctx,
 	}
 	if r.waitsLong {
@@ -243,7 +246,7 @@ func (b *testbed) finish() {
 	b.note(report.Note{Text: "the instances were stopped at the end", IsFinal: true})
 	b.end(sorted.Keys(b.apps)...)
 	if !b.rules.ignoresRemovals {
-		b.check(b.checker.Observe(b.observer.Read(b.checker.Inputs(), nil)))
+		b.observe(b.checker.Inputs(), nil)
 	}
 	if !b.rules.ignoresRemovals && !b.rules.allowsExpiry {
 		b.check(b.checker.Close())
@@ -251,8 +254,6 @@ func (b *testbed) finish() {
 	if len(b.noted) > 0 {
 		return
 	}
-	if text := b.evidence().CommitOutOfOrder(); text != "" {
-		b.t.Log("servicetest: risk: commits are out of order, so a restart can repeat input: " + text)
-	}
+	b.logFinalRisks()
 	b.t.Logf("servicetest: %s", b.summary())
 }

@@ -27,19 +27,25 @@ func (b *testbed) step() {
 		b.interrupt(context.Cause(b.ctx))
 	}
 	if b.rules.restarts == afterAnyEnd {
-		if name := b.exitedInstance(); name != "" {
-			_ = b.apps[name].Restart()
-		}
+		b.restartExited()
 	}
 	unstored, blocks := b.checker.Unstored()
 	if b.calls.isDelaying() { // Stored may need a lock that the caller has
 		unstored = nil
 	}
-	b.check(b.checker.Observe(b.observer.Read(unstored, blocks)))
+	b.observe(unstored, blocks)
+	if b.afterObserve != nil {
+		b.afterObserve()
+	}
 	if b.window > 0 && time.Since(b.sentAt) >= b.gap {
 		b.sentAt = time.Now()
 		b.input.Send(min(2, b.window-b.unhandled()))
 	}
+}
+
+// observe checks what has happened, with the effects of some inputs. See traffic.Observer.Read.
+func (b *testbed) observe(inputs []*verdict.Input, blocks []bool) {
+	b.check(b.checker.Observe(b.observer.Read(inputs, blocks)))
 }
 
 // unhandled counts the results that are missing.
@@ -99,19 +105,26 @@ func (b *testbed) poll(check func() wait.Sample) *giveUp {
 
 // exitedInstance returns an instance that has ended by itself and will not be restarted, or "".
 func (b *testbed) exitedInstance() string {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
 	for _, name := range sorted.Keys(b.apps) {
-		if app := b.apps[name]; !b.isStopped[name] && app.Process().Context().Err() != nil && app.Exited(ended) == nil {
+		if b.hasExited(name) {
 			return name
 		}
 	}
 	return ""
 }
 
-// pollInput polls a condition about the input, for as long as the inputs that were sent so far progress.
-func (b *testbed) pollInput(done func() bool) *giveUp {
-	mark := b.checker.Mark()
+func (b *testbed) hasExited(name string) bool {
+	app := b.apps[name]
+	if b.isStopped[name] || app.Process().Context().Err() == nil {
+		return false
+	}
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	return app.Exited(ended) == nil
+}
+
+// pollInput polls a condition about the input, for as long as the inputs before a mark progress.
+func (b *testbed) pollInput(mark verdict.Mark, done func() bool) *giveUp {
 	return b.poll(func() wait.Sample {
 		results, commits := b.checker.Left(mark)
 		isKnownToFail := results == 0 && b.known.problems[verdict.Uncommitted]
@@ -122,17 +135,27 @@ func (b *testbed) pollInput(done func() bool) *giveUp {
 // await waits for a condition that holds at the latest when the input that was sent so far is
 // finished.
 func (b *testbed) await(done func() bool) {
-	mark, isDone := b.checker.Mark(), b.doneSoFar()
-	why := b.pollInput(done)
+	mark := b.checker.Mark()
+	if why := b.tryAwait(mark, done); why != nil {
+		b.reportUnfinished(b.checker.GiveUp(mark), why)
+	}
+}
+
+// tryAwait is await for the inputs before a mark. It leaves the report to its caller.
+func (b *testbed) tryAwait(mark verdict.Mark, done func() bool) *giveUp {
+	why := b.pollInput(mark, done)
 	if why == nil {
-		return
+		return nil
 	}
 	unstored, _ := b.checker.Unstored()
-	b.check(b.checker.Observe(b.observer.Read(unstored, nil))) // the steps have read only some effects
-	if isDone() || done() {
-		return
+	b.observe(unstored, nil) // the steps have read only some effects
+	if results, commits := b.checker.Left(mark); results+commits == 0 || done() {
+		return nil
 	}
-	f := b.checker.GiveUp(mark)
+	return why
+}
+
+func (b *testbed) reportUnfinished(f verdict.Finding, why *giveUp) {
 	w := diagnose.Wait{For: diagnose.Commits, Size: 1}
 	if f.Kind == verdict.Lost && len(b.g.Skipped()) > 0 { // only a wait for records explains a skip behind a commit
 		w.For, w.Topic = diagnose.Records, b.service.Out
@@ -148,8 +171,16 @@ func (b *testbed) awaitFetch() {
 // awaitResults waits until the input that was sent so far has its results.
 func (b *testbed) awaitResults() { b.await(b.handledSoFar()) }
 
-// awaitDone also waits for its commits.
-func (b *testbed) awaitDone() { b.await(b.doneSoFar()) }
+// awaitDone also waits for its commits. If a former owner has undone one, the service gets more input,
+// whose commit must restore the offset.
+func (b *testbed) awaitDone() {
+	const attempts = 3 // several late commits can follow each other
+	b.await(b.doneSoFar())
+	for n := 0; n < attempts && b.checker.HasUndoneCommit(); n++ {
+		b.input.SendToAll(1)
+		b.await(b.doneSoFar())
+	}
+}
 
 // linger steps until done returns true, for at most d. It returns the last result of done.
 func (b *testbed) linger(d time.Duration, done func() bool) bool {

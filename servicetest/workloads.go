@@ -38,16 +38,16 @@ func (b *testbed) checkRisks() {
 	const unordered = "cannot check Service.Ordered, because no two inputs with one key had outputs with one key"
 	counts := b.checker.Summary()
 	if writes := b.observer.Settings(); writes.WeakTopic != "" {
-		b.t.Log("servicetest: risk: " + weakAcks(writes.WeakTopic, writes.WeakAcks))
+		b.logRisk(weakAcks, writes.WeakTopic, writes.WeakAcks)
 	}
 	switch isUnchecked := b.service.Ordered && !counts.ComparedOrder; {
 	case isUnchecked && b.service.Strict:
 		b.conclude(&report.Problem{Kind: verdict.Risk, Headline: unordered})
 	case isUnchecked:
-		b.t.Log("servicetest: risk: " + unordered)
+		b.logRisk(unordered)
 	}
 	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
-		b.t.Log("servicetest: risk: cannot check the dead letters, because " + b.whyNoneIsParked())
+		b.logRisk("cannot check the dead letters, because %s", b.whyNoneIsParked())
 	}
 }
 
@@ -82,9 +82,9 @@ func trickle(b *testbed) {
 	pause := time.Second + 2*b.profile.latency // its timer finds nothing to flush
 	b.linger(pause, never)
 	deliver(fmt.Sprintf("input had arrived after a pause of %s", pause.Round(time.Second)), func() { b.input.SendToAll(1) })
-	b.check(b.checker.Observe(b.observer.Read([]*verdict.Input{{Number: early}}, nil)))
+	b.observe([]*verdict.Input{{Number: early}}, nil)
 	if !b.checker.IsHandled(early) {
-		b.t.Log("servicetest: risk: a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
+		b.logRisk("a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
 	}
 }
 

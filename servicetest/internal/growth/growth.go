@@ -1,5 +1,5 @@
-// Package growth finds the resources of an instance whose number keeps growing. It has no test, cluster
-// or clock.
+// Package growth finds the resources of an instance whose number keeps growing. It uses no
+// testing.T, cluster or clock.
 package growth
 
 import (

@@ -1,5 +1,5 @@
-// Package plan turns a seed into the rounds of the subtests Churn and LongChurn. It has no test,
-// cluster or clock.
+// Package plan turns a seed into the rounds of the subtests Churn and LongChurn. It uses no
+// testing.T, cluster or clock.
 package plan
 
 import (

@@ -50,6 +50,12 @@ func (e *Evidence) commitPast(at verdict.Place) (index int, by string) {
 	return -1, ""
 }
 
+// Committer returns the instance that first committed past an input, or "".
+func (e *Evidence) Committer(in *verdict.Input) string {
+	_, by := e.commitPast(in.Place())
+	return by
+}
+
 // movedBack describes the latest commit that fits and is below the one before it, or returns "".
 func (e *Evidence) movedBack(fits func(from, to commit) bool) (text string) {
 	latest := map[int32]commit{}

@@ -64,6 +64,8 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 	case verdict.CommitMovedBack:
 		say("the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed", in, f.Commit.Partition, f.Bound, f.Commit.Offset)
 		p.Cause = e.uncommitted(f.Commit)
+	case verdict.LateCommit:
+		p.Headline = e.uncommitted(f.Commit)
 	case verdict.SameMatchers:
 		say("the outputs of inputs %d and %d cannot be told apart; make each matcher of Service.Output unique, for example with an ID from its input",
 			f.Other.Number, f.Input.Number)
@@ -142,7 +144,6 @@ func (e *Evidence) deliveries(in *verdict.Input) string {
 }
 
 func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
-	const maxNumbers = 8
 	what, u := "is not committed", f.Unfinished
 	p.Facts = []string{"input: " + f.Input.Record.String()}
 	p.Symptom.Missing = f.Rule != verdict.NoCommit
@@ -173,11 +174,10 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	if p.Symptom.Missing {
 		p.Facts = append(p.Facts, e.elsewhere(u)...)
 	}
-	var numbers []string
-	for _, n := range u.Numbers {
-		numbers = append(numbers, strconv.Itoa(n))
+	if p.Symptom.Missing && u.IsCommitted {
+		p.Facts = append(p.Facts, e.retries(f.Input)...)
 	}
-	p.Facts = append(p.Facts, fmt.Sprintf("unfinished inputs: %d of %d (%s)", len(u.Numbers), u.Sent, textfmt.JoinFirst(numbers, maxNumbers)))
+	p.Facts = append(p.Facts, listUnfinished(u))
 	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f))
 	if u.WasRemoved {
 		p.Cause = "its effect was in " + e.store() + ", and was later removed"
@@ -186,6 +186,23 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	} else if !u.IsCommitted {
 		p.Cause = e.uncommitted(f.Input.Place())
 	}
+}
+
+func listUnfinished(u verdict.Unfinished) string {
+	const maxNumbers = 8
+	text := fmt.Sprintf("unfinished inputs: %d of %d", len(u.WithoutResult)+len(u.WithoutCommit), u.Sent)
+	add := func(label string, inputs []int) {
+		var numbers []string
+		for _, n := range inputs {
+			numbers = append(numbers, strconv.Itoa(n))
+		}
+		if len(numbers) > 0 {
+			text += fmt.Sprintf("; %d %s (%s)", len(numbers), label, textfmt.JoinFirst(numbers, maxNumbers))
+		}
+	}
+	add("without a result", u.WithoutResult)
+	add("with only the commit missing", u.WithoutCommit)
+	return text
 }
 
 // elsewhere lists the places that may have a missing result.

@@ -32,6 +32,9 @@ type Evidence struct {
 	Fetches     []Fetch
 	Writers     map[verdict.Place]string // by the start of each batch of the output
 	OtherTopics []string                 // that have records, but are not in the contract
+
+	RetryTopics []string                     // those that the service reads, and that are not in the contract
+	RetriesOf   func(*verdict.Input) []Retry // the latest in each of those topics
 }
 
 // A Note says what the test has done to the service.
@@ -40,6 +43,7 @@ type Note struct {
 	Text    string
 	Round   string // its number and a few words, if it is a round of Churn
 	IsFinal bool   // it is the stop at the end
+	Victim  string // the instance, if it is a crash between a commit and a result
 }
 
 // A Span has the indexes of the first and the last note after which something may have happened.
@@ -102,12 +106,15 @@ func (e *Evidence) wrote(partition int32, offset int64) string {
 // Explain adds the event, the repeated joins and the timeline to a problem. about is the input that
 // has failed, and may be nil.
 func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
-	notes, commit := e.Notes, -1
+	notes, commit, committer := e.Notes, -1, ""
 	if about != nil && p.Kind == verdict.Lost {
-		commit, _ = e.commitPast(about.Place())
+		commit, committer = e.commitPast(about.Place())
 	}
 	if commit >= 0 { // the workload may have gone on before it noticed the loss
-		notes = slices.DeleteFunc(slices.Clone(notes), func(n Note) bool { return n.At.After(e.Events[commit].At) })
+		notes = slices.DeleteFunc(slices.Clone(notes), func(n Note) bool {
+			isCrashOfCommitter := n.Victim != "" && n.Victim == committer
+			return n.At.After(e.Events[commit].At) && !isCrashOfCommitter
+		})
 	}
 	if about != nil && p.isExtraEffect {
 		notes = e.notesBeforeExtra(p, about)

@@ -1,5 +1,5 @@
-// Package report formats the failures of a service, and merges those of all subtests. It has no test,
-// cluster or clock.
+// Package report formats the failures of a service, and merges those of all subtests. It uses no
+// testing.T, cluster or clock.
 package report
 
 import (

@@ -9,8 +9,11 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// A Report has the distinct problems of one call of Run. Its zero value is empty.
-type Report struct{ entries []*entry }
+// A Report has the distinct problems and risks of one call of Run. Its zero value is empty.
+type Report struct {
+	entries []*entry
+	risks   []*riskEntry
+}
 
 type entry struct {
 	*Problem          // as it was first met

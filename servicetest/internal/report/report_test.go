@@ -57,7 +57,11 @@ func deployment() *Evidence {
 		Contract: verdict.Contract{In: "in", Out: "out", DeadLetters: []string{"dead"}},
 		InputAt:  func(p verdict.Place) *verdict.Input { return input(p.Offset) },
 		Owners:   map[int32]string{0: "b"}, IsDatabase: true, Start: at(0), Numbers: display.NoNumbers,
-		Notes:   []Note{{at(1), "2 instances had started", "", false}, {at(1100), `instance "a" was told to stop`, "", false}, {at(5000), `instance "b" was told to stop`, "", false}},
+		Notes: []Note{
+			{At: at(1), Text: "2 instances had started"},
+			{At: at(1100), Text: `instance "a" was told to stop`},
+			{At: at(5000), Text: `instance "b" was told to stop`},
+		},
 		Fetches: []Fetch{{at(1090), "a", 0, 101, 102}, {at(1500), "b", 0, 103, 110}, {at(1600), "a", 0, 110, 110}},
 		Writers: map[verdict.Place]string{{}: "a", {Offset: 7}: "b", {Partition: 1}: "b"},
 	}
@@ -81,7 +85,7 @@ func deployment() *Evidence {
 func lost() verdict.Finding {
 	return verdict.Finding{
 		Kind: verdict.Lost, Rule: verdict.NoEffect, Input: input(101),
-		Unfinished: verdict.Unfinished{Numbers: []int{202, 204}, Sent: 440, IsCommitted: true},
+		Unfinished: verdict.Unfinished{WithoutResult: []int{202, 204}, Sent: 440, IsCommitted: true},
 	}
 }
 
@@ -113,7 +117,7 @@ func TestLossIsCompleteAfterOtherProblems(t *testing.T) {
 	text := r.Add("RollingRestart", notLeft)
 	require.Empty(t, r.Summary())
 
-	exited := e.problem(verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(111), Unfinished: verdict.Unfinished{Numbers: []int{222}, Sent: 440}})
+	exited := e.problem(verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(111), Unfinished: verdict.Unfinished{WithoutResult: []int{222}, Sent: 440}})
 	exited.LeadWithExit("b")
 	text += r.Add("BrokerRestart", exited) + r.Add("Faults", e.problem(lost()))
 	requireText(t, "three_bugs", text+r.Summary())
@@ -129,7 +133,7 @@ func TestRepeatedJoins(t *testing.T) {
 		e.Fetches = append(e.Fetches, Fetch{at(100*i + 20), "b", 0, 3, 3 + int64(i/4)})
 		e.add(100*i+30, model.EventLeft, "b", "")
 	}
-	f := verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(3), Unfinished: verdict.Unfinished{Numbers: []int{6}, Sent: 10}}
+	f := verdict.Finding{Kind: verdict.Stuck, Rule: verdict.NoEffect, Input: input(3), Unfinished: verdict.Unfinished{WithoutResult: []int{6}, Sent: 10}}
 	requireText(t, "rejoins", new(Report).Add("Backlog", e.problem(f)))
 }
 
@@ -139,9 +143,9 @@ func TestEachRule(t *testing.T) {
 	}
 	wanted, filtered := &match.Pattern{Key: []byte("key"), Value: []byte("bill")}, input(110)
 	filtered.Effects = 0
-	unfinished := verdict.Unfinished{Numbers: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, Sent: 20}
-	parked := verdict.Unfinished{Numbers: []int{202}, Sent: 440, IsCommitted: true, IsParked: true, UnmatchedLetters: 2}
-	removed := verdict.Unfinished{Numbers: []int{2}, Sent: 440, IsCommitted: true, WasRemoved: true}
+	unfinished := verdict.Unfinished{WithoutResult: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, WithoutCommit: []int{0}, Sent: 20}
+	parked := verdict.Unfinished{WithoutResult: []int{202}, Sent: 440, IsCommitted: true, IsParked: true, UnmatchedLetters: 2}
+	removed := verdict.Unfinished{WithoutResult: []int{2}, Sent: 440, IsCommitted: true, WasRemoved: true}
 	e := deployment()
 	e.OtherTopics = []string{"retries"}
 	e.InputAt = func(p verdict.Place) *verdict.Input { return map[int64]*verdict.Input{49: {Number: 98}}[p.Offset] }
@@ -200,7 +204,7 @@ func TestPanicKeepsTheFrameThatCausedIt(t *testing.T) {
 
 func TestEventOfAnExtraEffect(t *testing.T) {
 	e := deployment()
-	e.Notes = append(e.Notes, Note{at(9000), "the end", "", true})
+	e.Notes = append(e.Notes, Note{At: at(9000), Text: "the end", IsFinal: true})
 	eventOf := func(offset int64, span Span) string {
 		e.Extras = map[int]Span{input(offset).Number: span}
 		return e.problem(verdict.Finding{Kind: verdict.Duplicate, Rule: verdict.DuplicateEffect, Input: input(offset)}).Event
@@ -235,5 +239,27 @@ func TestAdviceForAbortedInputCanBeFollowed(t *testing.T) {
 	for _, e := range []Evidence{{IsKafkaGo: true}, {AsksForCommitted: true}} {
 		require.NotContains(t, e.causeOfAborted(), "needs the isolation level")
 		require.Contains(t, e.causeOfAborted(), "Service.Skip")
+	}
+}
+
+func TestRisksAreListedOnce(t *testing.T) {
+	var r Report
+	require.Empty(t, r.Risks())
+	r.AddRisk("Zombie", Risk{"late", "b was late"})
+	r.AddRisk("Backlog", Risk{"acks", "acks=1"})
+	r.AddRisk("Churn", Risk{"late", "a was late"})
+	r.AddRisk("Churn", Risk{"late", "b was late"})
+	require.Equal(t, "2 risks:\n    Zombie, Churn: b was late\n    Backlog: acks=1\n", r.Risks())
+}
+
+func TestLossNamesTheRetryTopic(t *testing.T) {
+	e := deployment()
+	e.RetryTopics = []string{"retry"}
+	for want, found := range map[string][]Retry{
+		"no record names or contains it in the other topics that the service reads: retry":                   nil,
+		"it had reached retry-0, offset 0, which the service reads; the group has not committed that record": {{Topic: "retry"}},
+	} {
+		e.RetriesOf = func(*verdict.Input) []Retry { return found }
+		require.Contains(t, e.Describe(lost()).Facts, want)
 	}
 }

@@ -22,11 +22,13 @@ type Observer struct {
 	store   *store
 	notes   []report.Note
 	cursors map[string]match.Cursor // by topic
+	news    func() []model.Event
 }
 
 // NewObserver returns the observer of a cluster on which no instance has started.
 func NewObserver(t testing.TB, k *fakekafka.Cluster, group string, c verdict.Contract, source Source) *Observer {
 	o := &Observer{Requests: watch(k, group, c), t: t, store: newStore(source), cursors: map[string]match.Cursor{}}
+	o.news = WatchGroup(k, group)
 	for _, topic := range append([]string{c.In, c.Out}, c.DeadLetters...) {
 		o.cursors[topic] = match.Cursor{}
 		if len(o.readNew(topic)) > 0 {
@@ -58,6 +60,7 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 		seen.Letters = append(seen.Letters, o.readNew(topic)...)
 	}
 	seen.Stored = o.store.read(inputs, blocks, len(o.notes)-1)
+	seen.Events = o.news()
 	seen.Group = o.k.Group(o.group).State()
 	in := o.k.Topic(o.contract.In)
 	for p := range int32(in.Partitions()) {
@@ -82,6 +85,14 @@ func (o *Observer) OtherInput() map[string]int64 {
 		}
 	}
 	return counts
+}
+
+// HasOpenTransaction reports whether one hides records in the output or in a dead-letter topic.
+func (o *Observer) HasOpenTransaction() bool {
+	hidesRecords := func(p fakekafka.PartitionInfo) bool { return p.LastStable < p.EndOffset }
+	return slices.ContainsFunc(o.k.Topics(), func(t fakekafka.TopicInfo) bool {
+		return o.isResultTopic(t.Name) && slices.ContainsFunc(t.Partitions, hidesRecords)
+	})
 }
 
 // Note begins an event.
@@ -114,6 +125,7 @@ func (o *Observer) Evidence() report.Evidence {
 	e.Notes, e.Extras = o.notes, o.store.extras
 	e.Fetches, e.Writers = o.Requests.snapshot()
 	e.OtherTopics = o.OtherTopics()
+	e.RetryTopics, e.RetriesOf = o.retryTopics(), o.retriesOf
 	return e
 }
 

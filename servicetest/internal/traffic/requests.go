@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
@@ -29,6 +30,10 @@ type Requests struct {
 	positions map[reader]int64 // a fetch session omits the partitions whose position is unchanged
 	fetches   []report.Fetch
 	writers   map[verdict.Place]string
+
+	// These have the topics that are not in the contract.
+	isRead   map[string]bool
+	weakAcks map[string]int16
 }
 
 type reader struct {
@@ -41,6 +46,7 @@ type Settings struct {
 	MinBytes         int // of the latest fetch
 	MaxWait          time.Duration
 	AsksForCommitted bool
+	Library          *clientprofile.Library // of the consumer; nil unless it is certain
 	IsKafkaGo        bool
 
 	HasWritten bool   // to the output or to a dead-letter topic
@@ -49,7 +55,10 @@ type Settings struct {
 }
 
 func watch(k *fakekafka.Cluster, group string, c verdict.Contract) *Requests {
-	r := &Requests{k: k, group: group, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{}}
+	r := &Requests{
+		k: k, group: group, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{},
+		isRead: map[string]bool{}, weakAcks: map[string]int16{},
+	}
 	k.On(fakekafka.Fetch).Optional().Observe(r.fetched)
 	k.On(fakekafka.Produce).Optional().Observe(r.produced)
 	return r
@@ -60,6 +69,7 @@ func (r *Requests) Settings() Settings {
 	library := core.Of(r.k).Embedded().Journal.Clients.Library(r.group, "a")
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.settings.Library = library
 	r.settings.IsKafkaGo = library != nil && library.Name == "kafka-go"
 	return r.settings
 }
@@ -70,6 +80,10 @@ func (r *Requests) Fetches(partition int32) bool {
 	defer r.mu.Unlock()
 	_, ok := r.positions[reader{"a", partition}]
 	return ok
+}
+
+func (r *Requests) isResultTopic(topic string) bool {
+	return topic == r.contract.Out || slices.Contains(r.contract.DeadLetters, topic)
 }
 
 func (r *Requests) snapshot() ([]report.Fetch, map[verdict.Place]string) {
@@ -89,6 +103,8 @@ func (r *Requests) fetched(c *fakekafka.Call) {
 	for _, p := range decode.FetchPositions(req) {
 		if p.Topic == r.contract.In {
 			r.positions[reader{c.Client, p.Index}] = p.Offset
+		} else if !r.isResultTopic(p.Topic) {
+			r.isRead[p.Topic] = true
 		}
 	}
 	for _, f := range decode.Fetches(c.Response) {
@@ -104,7 +120,10 @@ func (r *Requests) produced(c *fakekafka.Call) {
 	defer r.mu.Unlock()
 	req := c.Request.(*kmsg.ProduceRequest)
 	for _, t := range req.Topics {
-		if t.Topic != r.contract.Out && !slices.Contains(r.contract.DeadLetters, t.Topic) {
+		if !r.isResultTopic(t.Topic) {
+			if req.Acks >= 0 {
+				r.weakAcks[t.Topic] = req.Acks
+			}
 			continue
 		}
 		r.settings.HasWritten = true

@@ -26,6 +26,7 @@ type Checker struct {
 
 	group     model.State
 	committed map[int32]int64 // the highest offsets so far
+	offsets   map[int32]offsetHistory
 
 	isDisturbed    bool
 	ignoresCommits bool // see GiveUp
@@ -66,7 +67,7 @@ func New(c Contract) *Checker {
 	return &Checker{
 		contract: c, byNumber: map[int]*input{}, byPlace: map[Place]*input{}, byValue: promise.Inputs{AnyKey: true},
 		catalog: match.NewCatalog(), byPattern: map[*match.Pattern]*output{}, order: promise.Order{},
-		committed: map[int32]int64{}, invalid: map[int]bool{},
+		committed: map[int32]int64{}, offsets: map[int32]offsetHistory{}, invalid: map[int]bool{},
 	}
 }
 
@@ -132,6 +133,7 @@ func (in *input) isRepeated() bool {
 // come.
 func (c *Checker) Observe(o Observation) []Finding {
 	c.observeGroup(o.Group, o.Ends)
+	c.observeEvents(o.Events, o.Ends)
 	for _, r := range o.Outputs {
 		c.addOutput(r)
 	}
@@ -149,7 +151,7 @@ func (c *Checker) Observe(o Observation) []Finding {
 // Close returns the findings that need the final state. The instances must have stopped, and the last
 // observation must have had the effects of all inputs.
 func (c *Checker) Close() []Finding {
-	mayBeLate := c.isDisturbed || c.mayRepeat > 0 // the commit of a former owner
+	mayBeLate := c.mayHaveFormerOwners()
 	for _, o := range c.group.Offsets {
 		if highest := c.committed[o.Partition]; !mayBeLate && o.Topic == c.contract.In && o.Offset < highest {
 			c.add(Finding{Kind: BadCommit, Rule: CommitMovedBack, Commit: Place{o.Partition, o.Offset}, Bound: highest})

@@ -26,6 +26,10 @@ import (
 //	park VALUE WORD...      a dead letter; key=K, offset=N
 //	store N COUNT           the effects of an input
 //	commit OFFSET
+//	assign MEMBER           the member gets the partition
+//	commits MEMBER=OFFSET... they follow each other between two observations
+//	want-undone YES_OR_NO
+//	want-early N...         the input that is committed without its result, if any; outputs-only
 //	members COUNT EPOCH
 //	disturb, recover
 //	want KIND RULE N...     a finding about an input, and perhaps another
@@ -58,6 +62,7 @@ var ruleNames = map[Rule]string{
 	UnwantedEffect: "UnwantedEffect", HandledAborted: "HandledAborted", DuplicateOutput: "DuplicateOutput",
 	DuplicateEffect: "DuplicateEffect", DuplicateLetter: "DuplicateLetter", OutOfOrder: "OutOfOrder", SplitKey: "SplitKey",
 	CommitBeyondEnd: "CommitBeyondEnd", CommitMovedBack: "CommitMovedBack", SameMatchers: "SameMatchers",
+	LateCommit: "LateCommit",
 }
 
 type player struct {
@@ -98,7 +103,7 @@ func (p *player) add(findings ...Finding) {
 				text += fmt.Sprint(" ", in.Number)
 			}
 		}
-		if n := len(f.Unfinished.Numbers); n > 1 {
+		if n := len(f.Unfinished.WithoutResult) + len(f.Unfinished.WithoutCommit); n > 1 {
 			text += fmt.Sprint(" of ", n)
 		}
 		p.findings = append(p.findings, text)
@@ -145,6 +150,18 @@ func (p *player) play(line string) {
 	case "commit":
 		p.group.Offsets = []model.CommittedOffset{{Topic: "in", Offset: int64(p.numbers[0])}}
 		p.observe(Observation{})
+	case "assign":
+		p.observe(Observation{Events: []model.Event{{Kind: model.EventAssigned, Member: args[0], Partitions: partitionOfInput}}})
+	case "commits":
+		p.commits(args)
+	case "want-undone":
+		require.Equal(p.t, p.has("yes"), p.c.HasUndoneCommit())
+	case "want-early":
+		var numbers []int
+		if in := p.c.CommittedEarly(!p.has("outputs-only")); in != nil {
+			numbers = []int{in.Number}
+		}
+		require.Equal(p.t, p.numbers, numbers)
 	case "members":
 		p.group.Members, p.group.Epoch, p.group.State = make([]model.MemberState, p.numbers[0]), int32(p.numbers[1]), "Stable"
 		p.observe(Observation{})
@@ -161,6 +178,20 @@ func (p *player) play(line string) {
 	default:
 		p.t.Fatalf("unknown line %q", line)
 	}
+}
+
+var partitionOfInput = map[string][]int32{"in": {0}}
+
+func (p *player) commits(args []string) {
+	var events []model.Event
+	for _, arg := range args {
+		member, text, _ := strings.Cut(arg, "=")
+		offset, err := strconv.ParseInt(text, 10, 64)
+		require.NoError(p.t, err)
+		events = append(events, model.Event{Kind: model.EventCommitted, Member: member, Offset: offset, Partitions: partitionOfInput})
+		p.group.Offsets = []model.CommittedOffset{{Topic: "in", Offset: offset}}
+	}
+	p.observe(Observation{Events: events})
 }
 
 func (p *player) contract() {

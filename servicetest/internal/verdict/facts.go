@@ -1,6 +1,6 @@
 // Package verdict checks what a service does with its input on one cluster. A [Checker] takes facts
-// and returns findings. It has no test, cluster or clock, so the same facts always give the same
-// verdict.
+// and returns findings. It uses no testing.T, cluster or clock, so the same facts always give the
+// same verdict.
 package verdict
 
 import (
@@ -55,7 +55,8 @@ type Observation struct {
 	Outputs, Letters []*match.Record // only committed ones
 	Stored           []Stored
 	Group            model.State
-	Ends             []int64 // of the partitions of the input
+	Events           []model.Event // of the group
+	Ends             []int64       // of the partitions of the input
 }
 
 // Stored is the number of effects that the store has for an input.

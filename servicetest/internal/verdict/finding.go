@@ -57,6 +57,7 @@ const (
 	SplitKey                    // like OutOfOrder
 	CommitBeyondEnd             // Commit, Bound
 	CommitMovedBack             // Commit, Bound
+	LateCommit                  // Commit, Bound; it is only a risk
 	SameMatchers                // Input, Other, Wanted; Record, if one matches both
 	InvalidMatcher              // Input, Err
 )
@@ -84,8 +85,9 @@ type Finding struct {
 // If the finding has an Other, that is an earlier input that lacks only its commit. It may block
 // the partition.
 type Unfinished struct {
-	Numbers []int
-	Sent    int // all inputs
+	WithoutResult []int // the numbers of the inputs
+	WithoutCommit []int // the numbers of those that have their results
+	Sent          int   // all inputs
 
 	IsCommitted, IsParked bool
 	WasRemoved            bool // its effect was in the store earlier

@@ -10,12 +10,18 @@ import (
 
 // This file has the rules for dead letters.
 
-// addLetter credits a dead letter to the input that it names or contains, or else to an output.
-func (c *Checker) addLetter(r *match.Record) {
+// Letter returns a record in the form in which package promise examines a dead letter.
+func Letter(r *match.Record) fakekafka.Record {
 	letter := fakekafka.Record{Key: r.Key, Value: r.Value}
 	for _, h := range r.Headers {
 		letter.Headers = append(letter.Headers, fakekafka.Header(h))
 	}
+	return letter
+}
+
+// addLetter credits a dead letter to the input that it names or contains, or else to an output.
+func (c *Checker) addLetter(r *match.Record) {
+	letter := Letter(r)
 	switch candidates := c.origins(letter); len(candidates) {
 	case 0:
 		c.parkOutput(r, letter)

@@ -62,6 +62,19 @@ func (c *Checker) Left(m Mark) (results, commits int) {
 // IsHandled reports whether the input with a number has its results.
 func (c *Checker) IsHandled(number int) bool { return c.missing(c.byNumber[number]) == 0 }
 
+// HasResultSince reports whether a valid input from a mark on has its results.
+func (c *Checker) HasResultSince(m Mark) bool {
+	return slices.ContainsFunc(c.inputs[m:], func(in *input) bool { return in.HasResult() && c.missing(in) == 0 })
+}
+
+// Waive makes the unfinished inputs optional.
+func (c *Checker) Waive() {
+	for _, in := range c.open {
+		in.Optional = true
+	}
+	c.open = nil
+}
+
 // Due reports whether progress is due: the service is not starting or recovering, or it has already
 // committed the oldest unfinished input.
 func (c *Checker) Due() bool {
@@ -122,7 +135,11 @@ func (c *Checker) Unfinished(m Mark) Finding {
 		f.Other = &oldest.Input
 	}
 	for _, in := range open {
-		f.Unfinished.Numbers = append(f.Unfinished.Numbers, in.Number)
+		if c.missing(in) > 0 {
+			f.Unfinished.WithoutResult = append(f.Unfinished.WithoutResult, in.Number)
+		} else {
+			f.Unfinished.WithoutCommit = append(f.Unfinished.WithoutCommit, in.Number)
+		}
 	}
 	switch i := slices.IndexFunc(in.outputs, c.isMissing); {
 	case c.missing(in) == 0:

@@ -1,0 +1,188 @@
+package servicetest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
+	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
+)
+
+// This file crashes an instance between the commit of an input and its result. A random crash rarely
+// hits that moment. A service with an outbox or a retry topic recovers, and any other loses the input.
+// The crash would end the long life of instance a, so the rounds only note that moment, and one of them
+// is repeated after all other checks.
+
+type aim struct {
+	state     aimState
+	sightings map[int]int // by the number of a round, how many steps have seen an early commit
+
+	// These describe the crash.
+	victim string
+	news   func() []fakekafka.Event
+}
+
+type aimState int
+
+const (
+	noting aimState = iota
+	armed           // the next round repeats a noted one
+	aiming          // an early commit causes the crash
+	hit
+)
+
+func (c *churner) hasHit() bool { return c.aim.state == hit }
+
+// watchCommits notes an early commit, or crashes its instance.
+func (c *churner) watchCommits() {
+	if c.hasHit() {
+		return
+	}
+	switch in := c.committedEarly(); {
+	case in == nil:
+	case c.aim.state == aiming:
+		c.crashCommitter(in)
+	default:
+		c.aim.sightings[len(c.played)]++
+	}
+}
+
+// committedEarly returns an input that is certainly committed and without its result, or nil.
+func (c *churner) committedEarly() *verdict.Input {
+	canReadStore := !c.calls.isDelaying()
+	in := c.checker.CommittedEarly(canReadStore)
+	// An open transaction of any instance hides the outputs that follow it.
+	if in == nil || (c.profile.transactional && c.observer.HasOpenTransaction()) {
+		return nil
+	}
+	var inputs []*verdict.Input
+	if canReadStore {
+		inputs = append(inputs, in)
+	}
+	c.observe(inputs, nil) // the step has read the results before the commits
+	if c.checker.CommittedEarly(canReadStore) != in {
+		return nil
+	}
+	return in
+}
+
+func (c *churner) crashCommitter(in *verdict.Input) {
+	name := c.evidence().Committer(in)
+	app := c.apps[name]
+	if app == nil {
+		return
+	}
+	p := app.Process()
+	if p.Context().Err() != nil { // its end will show a loss by itself
+		return
+	}
+	c.aim.state, c.aim.victim, c.aim.news = hit, name, c.watchGroup()
+	c.useAimedCrashRules()
+	text := fmt.Sprintf("in round %d of seed %d, instance %q had crashed while input %d was committed without its result",
+		len(c.played), c.seeds.rounds, name, in.Number)
+	c.announce(report.Note{Text: text, Victim: name})
+	p.Crash() // it does not wait, and the instance is restarted as after an error
+	p.Expire()
+}
+
+func (c *churner) useAimedCrashRules() {
+	r := aimedCrashRules
+	r.allowsExpiry = c.rules.allowsExpiry
+	c.setRules(r)
+	c.checker.Disturb()
+	c.timeouts.Short = c.timeouts.Long
+}
+
+// aimCrash repeats the rounds that have shown an early commit for longest, until it can crash there.
+func (c *churner) aimCrash() {
+	const attempts = 3
+	if len(c.aim.sightings) == 0 || len(c.noted) > 0 || c.endsInFlood() {
+		return
+	}
+	numbers := sorted.Keys(c.aim.sightings)
+	sorted.Stable(numbers, func(a, b int) int { return c.aim.sightings[b] - c.aim.sightings[a] })
+	c.observe(c.checker.Limited(), nil) // the crash would excuse the duplicates in a store
+	for i := range attempts {
+		round, hadPeer := c.repetitionOf(numbers[i%len(numbers)])
+		c.setPeer(hadPeer)
+		c.aim.state = armed
+		canGoOn := c.play(round)
+		if c.hasHit() {
+			c.requireNoLoss()
+			return
+		}
+		c.aim.state = noting
+		if !canGoOn {
+			return
+		}
+	}
+	c.logRisk("input was committed before its result, but not in %d repeated rounds, so the test cannot check a crash there", attempts)
+}
+
+// repetitionOf returns the round with a number, and whether instance b was running before it. Steady
+// input replaces the start, whose number is 0, and the rounds that take minutes.
+func (c *churner) repetitionOf(number int) (r plan.Round, hadPeer bool) {
+	if number == 0 || c.played[number-1].Event >= plan.HungCall {
+		return plan.Round{Input: plan.Stream}, c.hasPeer()
+	}
+	return c.played[number-1], c.samples[number-1].State.HasPeer
+}
+
+// finishAiming sends the kinds of input that follow or precede a round, because an early commit
+// among them counts for that round.
+func (c *churner) finishAiming() {
+	for _, n := range []int{1, c.profile.burst()} {
+		if c.hasHit() {
+			return
+		}
+		c.input.SendToAll(n)
+		isDone := c.doneSoFar()
+		c.linger(c.timeouts.Short, func() bool { return isDone() || c.hasHit() })
+	}
+	if !c.hasHit() {
+		c.aim.state = noting
+	}
+}
+
+// requireNoLoss waits for the input that was sent before the recovery from the crash. More input keeps
+// arriving, because an outbox may need that to wake up.
+func (c *churner) requireNoLoss() {
+	c.useAimedCrashRules() // the end of the round has restored the subtest's rules
+	defer c.checker.Waive()
+	if c.isStopped[c.aim.victim] {
+		c.restart(c.aim.victim)
+	}
+	mark, isHandled := c.checker.Mark(), c.handledSoFar()
+	hasReturned := !c.profile.joins
+	c.window, c.gap = c.unhandled()+c.profile.backlog(), time.Second
+	defer func() { c.window = 0 }()
+	c.linger(c.timeouts.Long, func() bool {
+		hasReturned = hasReturned || slices.ContainsFunc(c.aim.news(), c.isReturnOfVictim)
+		return hasReturned || isHandled()
+	})
+	c.awaitRetries(isHandled)
+	why := c.tryAwait(mark, isHandled)
+	if why == nil {
+		c.t.Logf("servicetest: no input was lost after this event: %s", c.observer.LatestNote())
+		return
+	}
+	f := c.checker.Unfinished(mark)
+	switch {
+	case f.Kind != verdict.Lost || !hasReturned || !c.checker.HasResultSince(mark):
+		c.logRisk("cannot check for a loss, because the service had not recovered %s after this event: %s", why.waited, c.observer.LatestNote())
+	case c.began.RealTimers() != "":
+		c.logRisk("input %d may be lost after this event: %s; %s", f.Input.Number, c.observer.LatestNote(), c.began.RealTimers())
+	default:
+		c.reportUnfinished(f, why)
+	}
+}
+
+func (c *churner) isReturnOfVictim(e fakekafka.Event) bool {
+	isJoin := e.Kind == groups.EventJoined || e.Kind == groups.EventReplaced
+	return isJoin && e.ClientID == c.aim.victim
+}
