@@ -67,7 +67,7 @@ func drawCorrect(seed int) design {
 		Commit:     pick(r, onTimer, afterEach),
 		Brokers:    pick(r, 1, 1, 3),
 		Partitions: pick(r, 1, 2, 4, 4, 12),
-		Consumers:  pick(r, 1, 1, 3),
+		Consumers:  pick(r, 1, 1, 1, 2, 3),
 		Work:       pick(r, 0, 5*time.Millisecond, 100*time.Millisecond),
 		Interval:   pick(r, 200*time.Millisecond, time.Second, 5*time.Second),
 		Session:    pick(r, 10*time.Second, 30*time.Second, 45*time.Second),

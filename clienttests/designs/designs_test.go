@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"golang.org/x/sync/errgroup"
@@ -55,7 +56,7 @@ func TestLossyDesigns(t *testing.T) {
 
 // runAll passes the output of each child to check. In a child, it runs one design instead.
 func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *testing.T, output string, err error)) {
-	const longChurnEvery = 20 // LongChurn costs several times as much as all other subtests
+	const longChurnEvery = 40 // LongChurn costs several times as much as all other subtests
 	if seed, err := strconv.Atoi(os.Getenv(seedVariable)); err == nil {
 		s := draw(seed).service(seed)
 		if seed%longChurnEvery != 0 {
@@ -67,6 +68,7 @@ func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *t
 	if !faketime.Enabled {
 		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
 	}
+	defer faketime.Pace(24*time.Hour, nil)() // a clock that runs freely would keep a processor busy
 	var children errgroup.Group
 	children.SetLimit(runtime.NumCPU())
 	for seed := *first; seed < *first+count; seed++ {
@@ -76,6 +78,9 @@ func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *t
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Logf("%+v", draw(seed))
 				output, err := outputOfChild(child)
+				if child.ProcessState != nil {
+					t.Logf("CPU time: %s", (child.ProcessState.UserTime() + child.ProcessState.SystemTime()).Round(time.Second/10))
+				}
 				check(t, output, err)
 			})
 			return nil

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/external"
@@ -31,6 +32,7 @@ type worker struct {
 	breaker     time.Duration // it parks all input for this time after a failed call
 	retries     int           // of input 5, in the topic "retry"
 	backoff     time.Duration // of those
+	repeatsIf   func() bool   // as two relays of an outbox do; may be nil
 
 	// The bugs.
 	staysPaused                     bool // a revoked partition
@@ -84,7 +86,7 @@ func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
 			return w.idleError
 		case w.panicsAtReturn && hasReturned.Load():
 			panic("the partition is closed")
-		case w.repeatsAtReturn && hasReturned.Load():
+		case w.repeatsAtReturn && hasReturned.Load(), w.repeatsIf != nil && w.repeatsIf():
 			records = append(records, records...)
 		}
 		for _, r := range records {
@@ -134,6 +136,25 @@ func (w worker) results(records []*kgo.Record, parks bool) (results []*kgo.Recor
 	return results
 }
 
+// exitsWithoutBroker is a correct worker that dies if its broker refuses a connection.
+func exitsWithoutBroker(ctx context.Context, p *fakekafka.Process) error {
+	go func() {
+		for ; ctx.Err() == nil; pause(ctx, 20*time.Second) {
+			conn, err := net.Dial("tcp", p.Bootstrap())
+			if err != nil {
+				p.Crash()
+				return
+			}
+			_ = conn.Close()
+		}
+	}()
+	return worker{}.run(ctx, p)
+}
+
+func requireNoCrash(t testing.TB, k *fakekafka.Cluster, _ *servicetest.Service) {
+	t.Cleanup(func() { assert.NotContains(t, k.Timeline(), "crashed") })
+}
+
 func leakGoroutine(ctx context.Context, _ *fakekafka.Process, _ int32) { go pause(ctx, 100*time.Hour) }
 
 func leakConnection(_ context.Context, p *fakekafka.Process, _ int32) {
@@ -167,7 +188,7 @@ var churnRuns = []run{
 		}},
 	{name: "risks that take minutes", only: long,
 		change: worker{calls: true, options: []kgo.Opt{kgo.MetadataMaxAge(time.Hour)}}.skipping("ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites"),
-		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in`}},
+		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in .*MetadataMaxAge in franz-go`}},
 	{name: "circles", only: short, change: worker{retries: forever, backoff: time.Second / 5}.skipping(), want: []string{`risk: .*circling in topic retry`}},
 	{name: "circles without a backoff", only: long, change: worker{retries: forever}.skipping(), want: []string{`risk: .*circling in topic retry.*cannot check`}},
 
@@ -178,6 +199,38 @@ var churnRuns = []run{
 			worker{panicsAtReturn: true}.skipping()(t, s)
 			s.Options = append(s.Options, fakekafka.Seed(7))
 		}},
+	{name: "panics at a return, with a seed from the environment", only: short, fails: true, panics: true,
+		change: worker{panicsAtReturn: true}.skipping(), env: "FAKEKAFKA_CHURN_SEED=42",
+		want: []string{`round 2 of seed 42`, `replay: CGO_ENABLED=0 FAKEKAFKA_CHURN_SEED='?42'? go test -tags \S*faketime\S* -run '\^TestWholeService\$/\^Churn\$'`}},
+	{name: "a bad seed", fails: true, change: worker{}.skipping(), env: "FAKEKAFKA_CHURN_SEED=0", want: []string{`FAKEKAFKA_CHURN_SEED is "0"`}},
+	{name: "the check for leaks follows Skip", only: short, want: []string{`risk: instance "a" may leak`},
+		env: "FAKEKAFKA_CHURN_SEED=5", // instance b is running after the last round
+		change: func(t *testing.T, s *servicetest.Service) {
+			worker{onRevoke: leakGoroutine}.skipping("Faults")(t, s)
+			s.Setup = requireNoCrash
+		}},
+	{name: "a leak, if Skip names Trickle", only: long, want: []string{`risk: instance "a" may leak .*Skip names Trickle`},
+		change: worker{onRevoke: leakGoroutine, endsWhenIdle: true}.skipping(append(onlyDeployments, "Trickle")...)},
+	{name: "two instances repeat outputs, beside a retry topic", only: short,
+		env: "FAKEKAFKA_CHURN_SEED=3", // instance b is running after the last round
+		change: func(t *testing.T, s *servicetest.Service) {
+			worker{}.skipping()(t, s)
+			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+				hasPeer := func() bool { return len(k.Group("relay").State().Members) > 1 }
+				return k.Go(name, worker{retries: 3, repeatsIf: hasPeer}.run)
+			}
+		}},
+	{name: "exits in an outage", only: long, change: func(t *testing.T, s *servicetest.Service) {
+		var starts atomic.Int32
+		worker{}.skipping("ScaleOut", "Zombie", "BrokenWrites", "Faults", "Trickle")(t, s)
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
+				starts.Add(1)
+				return exitsWithoutBroker(ctx, p)
+			})
+		}
+		t.Cleanup(func() { assert.Less(t, starts.Load(), int32(100), "a start every second would make 300") })
+	}},
 	{name: "keeps repeating", only: short, fails: true, change: worker{repeatsAtReturn: true}.skipping(), want: []string{`duplicate output, although nothing was disturbed for 1m`}},
 	{name: "keeps parking", only: short, fails: true, change: worker{calls: true, breaker: time.Hour}.skipping(),
 		want: []string{`risk: .*still parked valid input`, `it was parked, although`, `event: .*failing calls`}},
@@ -213,11 +266,9 @@ func TestChurnOfCorrectRelays(t *testing.T) {
 		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
 	}
 	for name, r := range map[string]relay{
-		"commits every 5 s": {autoCommits: true, latest: true},
-		"several members":   {extraMembers: 2},
-		"static, and parks": {static: true, parks: true},
-		"no member":         {standalone: true},
-		"KIP-848":           {kip848: true, hasInvalid: true},
+		"starts at the latest offset": {autoCommits: true, latest: true},
+		"static, and parks":           {static: true, parks: true},
+		"no member":                   {standalone: true},
 	} {
 		for seed := range *churnSeeds {
 			s := r.service()

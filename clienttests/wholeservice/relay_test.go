@@ -30,7 +30,7 @@ type relay struct {
 	startup, perRecord time.Duration
 	commitDelay        time.Duration // before its first commit
 	extraMembers       int
-	static, kip848     bool
+	static             bool
 	autoCommits        bool // every 5 s
 	parks              bool // a rejected record goes to "dead", in an envelope
 	latest             bool // it starts at the latest offset
@@ -131,7 +131,6 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.skipsFinalCommit, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) {}))
 	add(r.resendsWrites, kgo.DisableIdempotentWrite())
 	add(r.static, kgo.InstanceID(p.Name()))
-	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
 	add(r.stopsWhenLost, kgo.OnPartitionsLost(callback))
 	if r.stopsAtError { // from 1.22.5, franz-go's default retries outlast the outage

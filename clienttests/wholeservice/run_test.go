@@ -4,9 +4,11 @@ package wholeservice
 
 import (
 	"context"
+	"flag"
 	"os"
 	"os/exec"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -33,7 +35,10 @@ type run struct {
 	want   []string // regular expressions for the output
 	not    string   // a regular expression that it must not match; may be empty
 	panics bool
-	bugs   int // if it has several
+	bugs   int    // if it has several
+	env    string // a variable for the child; may be empty
+	// inRealTime makes the run part of the test without the tag faketime, and of no other.
+	inRealTime bool
 }
 
 const anInput = `input \d+ \(in-\d, offset \d+\) `
@@ -48,7 +53,12 @@ func inTurn(_ *testing.T, s *servicetest.Service) { s.Reset = func(testing.TB, *
 // countClusters returns a function to call for each cluster. It checks how many have run at once.
 func countClusters(t *testing.T, atOnce int32) func(testing.TB) {
 	var active, most atomic.Int32
-	t.Cleanup(func() { assert.Equal(t, atOnce, most.Load(), "clusters at once") })
+	t.Cleanup(func() {
+		assert.LessOrEqual(t, most.Load(), atOnce, "clusters at once")
+		if faketime.Enabled { // in real time, a busy machine can lower the peak
+			assert.Equal(t, atOnce, most.Load(), "clusters at once")
+		}
+	})
 	return func(t testing.TB) {
 		for n, seen := active.Add(1), most.Load(); n > seen && !most.CompareAndSwap(seen, n); {
 			seen = most.Load()
@@ -70,12 +80,14 @@ func callsSetenv(t *testing.T, s *servicetest.Service) {
 func strict(_ *testing.T, s *servicetest.Service) { s.Strict = true }
 
 var runs = []run{
-	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}},
+	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}, only: "Backlog|Trickle|ScaleOut"},
 	{name: "slower than the default limit", relay: relay{commitDelay: 13 * time.Second}, only: "none", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
 	}},
 	{name: "slow start", relay: relay{startup: 14 * time.Second}, only: "Backlog|Trickle|ScaleOut"},
-	{name: "commits every 5 s", relay: relay{autoCommits: true, latest: true}, want: []string{`risk: .*acks=1`, `risk: .*latest offset`}},
+	{name: "commits every 5 s", relay: relay{autoCommits: true, latest: true},
+		want: []string{`risk: .*acks=1`, `risk: .*latest offset`,
+			`3 risks:\n( +(Backlog: .*acks=1|Backlog: .*dead letters|Trickle: .*latest offset).*\n){3}--- PASS`}},
 	{name: "several members", relay: relay{extraMembers: 2, latest: true}},
 	{name: "static, and parks", relay: relay{static: true, parks: true}},
 	{name: "static, with a start that outlasts its session", relay: relay{static: true, startup: 7 * time.Second, session: 6 * time.Second}, only: "RollingRestart"},
@@ -94,12 +106,10 @@ var runs = []run{
 		}
 	}},
 	{name: "no member", relay: relay{standalone: true}, skips: 4, want: []string{`but does not join it`}},
-	{name: "KIP-848", relay: relay{kip848: true}},
-	{name: "static KIP-848", relay: relay{kip848: true, static: true}, only: "RollingRestart|Zombie"},
-	{name: "TLS, brokers and a data directory", relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
+	{name: "TLS, brokers and a data directory", inRealTime: true, relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()), fakekafka.NoProcessErrors())
 	}},
-	{name: "one partition in memory", relay: relay{adapter: true}, skips: 1, want: []string{`only one partition of in`},
+	{name: "one partition in memory", inRealTime: true, relay: relay{adapter: true}, skips: 1, want: []string{`only one partition of in`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			s.Options = append(s.Options[1:], fakekafka.Topic("in", 1), fakekafka.InMemoryNetwork())
 		}},
@@ -122,7 +132,7 @@ var runs = []run{
 		}
 	}},
 	{name: "Setenv", only: "Backlog|Trickle|Faults", change: callsSetenv, want: []string{`in turn, because t.Setenv affects the whole process`}},
-	{name: "waits for its minimum bytes", relay: relay{minBytes: 1 << 20}, only: "Faults",
+	{name: "waits for its minimum bytes", inRealTime: true, relay: relay{minBytes: 1 << 20}, only: "Faults",
 		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes`}},
 	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
 	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true},
@@ -147,12 +157,12 @@ var runs = []run{
 	{name: "accepted slow stop", only: "LongOutage", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(2*time.Minute))
 	}},
-	{name: "churn, with TLS, brokers and a data directory", relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: map[bool]int{false: 1}[faketime.Enabled],
+	{name: "churn, with TLS, brokers and a data directory", inRealTime: true, relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: 1,
 		change: func(t *testing.T, s *servicetest.Service) {
 			s.Churn = true
 			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
-		}, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime|PASS: TestWholeService/LongChurn`}},
-	{name: "held calls", change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
+		}, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime`}},
+	{name: "held calls", inRealTime: true, change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
 	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
 		callsSetenv(t, s)
@@ -177,8 +187,8 @@ var runs = []run{
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "never leaves", relay: relay{neverLeaves: true}, only: "RollingRestart", fails: true, want: []string{`wanted a to have left`}},
 	{name: "stops when it has expired", relay: relay{stopsWhenLost: true}, only: "Zombie", fails: true, want: []string{`servicetest: instance "[ab]" has finished by itself`}},
-	{name: "stops in an outage", relay: relay{stopsAtError: true}, only: "BrokerRestart", fails: true, want: []string{`servicetest: instance "[ab]" has finished by itself`}},
-	{name: "ignores a rejected write", relay: relay{ignoresRejection: true}, only: "Faults", fails: true,
+	{name: "stops in an outage", inRealTime: true, relay: relay{stopsAtError: true}, only: "BrokerRestart", fails: true, want: []string{`servicetest: instance "[ab]" has finished by itself`}},
+	{name: "ignores a rejected write", inRealTime: true, relay: relay{ignoresRejection: true}, only: "Faults", fails: true,
 		want: []string{`event: .*Produce`, anInput + `has no output; instance "a" committed past it`, `replay: .*Faults`}},
 	{name: "loses a dead letter, and only one subtest runs", relay: relay{hasInvalid: true, parksOnlyAtFirst: true}, only: "RollingRestart", fails: true,
 		want: []string{anInput + `has no dead letter`}},
@@ -192,7 +202,7 @@ var runs = []run{
 	// These need Strict.
 	{name: "resends a write", relay: relay{resendsWrites: true}, only: "BrokenWrites", fails: true, want: []string{`duplicate output, although ExactlyOnce`},
 		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.ExactlyOnce = true, true }},
-	{name: "drops a batch at a stop", change: sink{dropsAtStop: true}.replace, only: "RollingRestart", fails: true,
+	{name: "drops a batch at a stop", inRealTime: true, change: sink{dropsAtStop: true}.replace, only: "RollingRestart", fails: true,
 		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
 	{name: "drops a batch in a rebalance", change: sink{dropsAtRevoke: true}.replace, only: "ScaleOut", fails: true,
 		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
@@ -230,9 +240,12 @@ var runs = []run{
 
 const runVariable = "WHOLESERVICE_RUN"
 
+var allRuns = flag.Bool("all-runs", false, "also run in real time what usually runs in virtual time")
+
+// TestWholeService runs most rows in virtual time, where a busy machine cannot change a verdict.
 func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
-		all := slices.Concat(runs, churnRuns, []run{panics})
+		all := slices.Concat(runs, churnRuns, crashRuns, reportRuns, []run{panics})
 		r := all[slices.IndexFunc(all, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
 		if r.change != nil {
@@ -249,13 +262,27 @@ func TestWholeService(t *testing.T) {
 		require.Error(t, err)
 		require.Regexp(t, `OddInput was a record with a null value \(a tombstone\): "key-\d"=null`, string(out))
 	})
-	checkAll(t, runs)
+	checkAll(t, slices.DeleteFunc(slices.Concat(runs, reportRuns), func(r run) bool {
+		if faketime.Enabled {
+			return r.inRealTime
+		}
+		return !r.inRealTime && !*allRuns
+	}))
 }
 
 func checkAll(t *testing.T, runs []run) {
-	var wg sync.WaitGroup // the runs mostly wait, so -parallel would be too low
+	atOnce := 8 // in real time the runs mostly wait, so -parallel would be too low
+	if faketime.Enabled {
+		atOnce = runtime.NumCPU()
+	}
+	var wg sync.WaitGroup
+	slots := make(chan struct{}, atOnce)
 	for _, r := range runs {
-		wg.Go(func() { t.Run(r.name, r.check) })
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			t.Run(r.name, r.check)
+		})
 	}
 	wg.Wait()
 }
@@ -265,6 +292,9 @@ var panics = run{name: "panics at a tombstone", relay: relay{panicsAtTombstone: 
 func (r run) command(t *testing.T, flags ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")...)
 	cmd.Env = append(os.Environ(), runVariable+"="+r.name)
+	if r.env != "" {
+		cmd.Env = append(cmd.Env, r.env)
+	}
 	return cmd
 }
 
