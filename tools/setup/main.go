@@ -528,6 +528,9 @@ func (p *project) update(out io.Writer) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	if !strings.Contains(string(old), rootModule) {
+		return false, fmt.Errorf("%s belongs to a module that does not use fakekafka; rename its folder", name)
+	}
 	// Go cannot run the tests without this file if the user has created a workspace since the first run.
 	if work := p.workFile(string(old)); work != nil {
 		if err := writeNew(p.testDir, work); err != nil {

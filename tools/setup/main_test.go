@@ -431,6 +431,7 @@ func TestBadInputChangesNothing(t *testing.T) {
 		{"a package", ".", "helper.go", tree{"go.mod": billing, "kafkatest/sub/helper.go": "package sub"}},
 		{"same name", ".", "franzgo_test.go already exists", tree{"go.mod": billing, "kafkatest/franzgo_test.go": "package mine"}},
 		{"another go.sum", ".", "go.sum already exists", tree{"go.mod": billing, "kafkatest/go.sum": "mine"}},
+		{"another module", ".", "does not use fakekafka", tree{"go.mod": billing, "kafkatest/go.mod": "module example.com/other\n"}},
 		{"invalid test module", ".", "unknown directive", tree{"go.mod": billing, "kafkatest/go.mod": "nonsense\n"}},
 	} {
 		t.Run(c.name, func(t *testing.T) { newRepository(t, c.folder, c.files).requireFailure(c.want) })
