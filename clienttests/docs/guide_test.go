@@ -228,7 +228,12 @@ func TestServices(t *testing.T) {
 		subtests = append(subtests, subtest{client, func(t *testing.T) {
 			dir, tests, skips := t.TempDir(), 0, 0
 			writeFile(t, dir, "quickstart/service.go", service)
+			// examples/quickstart runs this test in real time, and TestGuideEqualsQuickstart compares its text.
+			omitsBilling := client == franzGo && !*virtualTime && *serviceRuns == 1
 			for _, name := range billingTests {
+				if omitsBilling && name == "billing_test.go" {
+					continue
+				}
 				text := readBillingTest(t, name)
 				if client == kafkaGo {
 					skips += strings.Count(text, "Strict: true,")

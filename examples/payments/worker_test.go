@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // paymentAPI is a fake of the API. It ignores a request whose idempotency key it has seen.
@@ -79,6 +80,9 @@ func TestBuggyWorkers(t *testing.T) {
 		"LogAndContinue": {gateway.logAndContinue, "was not charged"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "NoKey" { // examples/README.md shows that one
+				long.Only(t)
+			}
 			t.Parallel()
 			searchtest.RequireBug(t, scenario(bug.charge), bug.symptom)
 		})
@@ -86,6 +90,7 @@ func TestBuggyWorkers(t *testing.T) {
 }
 
 func TestCorrectWorkers(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	searchtest.RequireCorrect(t, scenario(gateway.keyFromOrder))
 }

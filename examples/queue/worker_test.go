@@ -100,6 +100,7 @@ func TestNoFaultLosesAJob(t *testing.T) {
 }
 
 func TestAcceptingFirstLosesJobs(t *testing.T) {
+	long.Only(t)
 	s := everyJobIsDone(1, func(ctx context.Context, p *fakekafka.Process) error {
 		cl, err := kgo.NewClient(append(kgotest.Opts(p, p.Name()), kgo.ShareGroup("workers"), kgo.ConsumeTopics("jobs"))...)
 		if err != nil {

@@ -1,4 +1,4 @@
-//go:build long && !postgres
+//go:build long && (!postgres || faketime)
 
 package shapes
 
