@@ -101,7 +101,7 @@ var unreachedSteps = map[Step]struct {
 	RevokeAck: {"consumer", "a cooperative member acknowledges with its second JoinGroup, so hold Join",
 		"no member has acknowledged a revocation since the hold: a member must lose partitions first, as when another joins"},
 	Beat:  {why: "no heartbeat has arrived since the hold: clients send one an interval after the last response, 3 s by default; scripted members send none while nothing changes"},
-	Leave: {why: "no member has left since the hold. Static classic members and crashed clients send no leave request"},
+	Leave: {why: "no member has left since the hold. Crashed clients send no leave request, and static classic members normally send none"},
 }
 
 const alreadyPassed = "its members passed this step before the hold: %s before the clients start, or start another rebalance"

@@ -40,7 +40,7 @@ func (f *Flags) registerCluster(fs *flag.FlagSet) {
 		f.spec.Extra = append(f.spec.Extra, fakekafka.MaxFetchWait(d))
 		return nil
 	})
-	fs.Func("seed", "derive cluster, topic and member IDs and replica placement from this `number`; to add records, use -load", func(s string) error {
+	fs.Func("seed", "derive cluster, topic and member IDs from this `number`; to add records, use -load", func(s string) error {
 		n, err := strconv.ParseUint(strings.TrimSpace(s), 10, 64)
 		if err != nil || n == 0 {
 			return errors.New("give a positive number; to add records from a file, use -load")
