@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
@@ -61,13 +62,28 @@ func (s *Skipper) AwaitOverdue(skip, limit time.Duration) (waited bool) {
 				timedOut := min(limit, o.Session) <= wait
 				if timedOut {
 					state, _ := co.State(o.Group)
-					co.clients.Group(o.Group).WaitedInVain(time.Now(), state, s.co.parked(o.Group), o.Member, false)
+					s.waitedInVain(o.Group, state, o.Member, wait, false)
 				}
 				return timedOut
 			})
 		})
 	}
 	return waited
+}
+
+// waitedInVain calls members.Group.WaitedInVain, and adds a timeline row if that makes the member
+// Silent. Its expiry alone would not show that a time limit has decided it. It runs on the loop.
+func (s *Skipper) waitedInVain(group string, state groups.State, member string, limit time.Duration, final bool) bool {
+	co := s.co
+	wasSilent := co.Status(group, member) == members.Silent
+	maySkip := co.clients.Group(group).WaitedInVain(time.Now(), state, co.parked(group), member, final)
+	becameSilent := !wasSilent && co.Status(group, member) == members.Silent
+	i := slices.IndexFunc(state.Members, func(m groups.MemberState) bool { return m.ID == member })
+	if becameSilent && i >= 0 {
+		co.Journal.NoteTimeLimitIn(journal.ScopeOf(group), "time is skipped", limit.Round(time.Millisecond),
+			fmt.Sprintf("client %q has sent no heartbeat to group %s", display.Bounded(state.Members[i].ClientID), display.Name(group)))
+	}
+	return maySkip
 }
 
 // awaitUntil is Loop.Await with a deadline.
@@ -237,7 +253,7 @@ func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) 
 		numbers := display.Numbers(co.MemberNumber)
 		label := display.MemberLabels(numbers.Group(state))
 		for _, id := range stillAwaited() {
-			if !co.clients.Group(t.Group).WaitedInVain(time.Now(), state, s.co.parked(t.Group), id, final) {
+			if !s.waitedInVain(t.Group, state, id, limit, final) {
 				i := slices.IndexFunc(state.Members, func(m groups.MemberState) bool { return m.ID == id })
 				names = append(names, label(numbers.Member(t.Group, state.Members[i])))
 			}

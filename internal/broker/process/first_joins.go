@@ -109,9 +109,9 @@ func (j firstJoin) countsFrom(loadedAt time.Time) time.Time {
 	return since
 }
 
-// Abandon keeps a join that has had its time from delaying a wait after the next load. It does nothing
-// while the group has no coordinator. It runs on the loop.
-func (reg *Registry) Abandon(unfinished UnfinishedJoin) {
+// Abandon keeps a join that has had its time from delaying a wait after the next load, and adds
+// that limit to the timeline. It does nothing while the group has no coordinator. It runs on the loop.
+func (reg *Registry) Abandon(unfinished UnfinishedJoin, limit time.Duration) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	l, loadedAt := reg.latest[unfinished.Owner], reg.Groups.LoadedAt(unfinished.Group)
@@ -122,5 +122,7 @@ func (reg *Registry) Abandon(unfinished UnfinishedJoin) {
 	if hasAskedAgain := j.countsFrom(loadedAt).After(unfinished.Since); !hasAskedAgain {
 		j.isFutile = true
 		l.firstJoins[unfinished.Group] = j
+		reg.Journal.NoteTimeLimitIn(l.Scope, "a wait continues", limit,
+			fmt.Sprintf("process %q has not finished its first join of group %s", display.Bounded(unfinished.Name), display.Name(unfinished.Group)))
 	}
 }

@@ -15,6 +15,8 @@ package process
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -25,6 +27,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Deps are the components that a Registry uses.
@@ -173,7 +176,22 @@ const drainLimit = 250 * time.Millisecond
 func (l *Link) Drain() {
 	ctx, cancel := context.WithTimeout(context.Background(), drainLimit)
 	defer cancel()
-	_ = l.reg.Loop.Await(ctx, func() bool { return !l.connected() })
+	err := l.reg.Loop.Await(ctx, func() bool { return !l.connected() })
+	if errors.Is(err, context.DeadlineExceeded) {
+		l.noteUnprocessed()
+	}
+}
+
+// noteUnprocessed adds a timeline row if a client has closed a connection whose requests are still
+// unprocessed. A connection that the application has left open adds none, because it is no sign of load.
+func (l *Link) noteUnprocessed() {
+	for _, c := range l.reg.Servers.Connections() {
+		if c.Owner == l.owner && c.Abandoned() && c.HasUnprocessed() {
+			l.reg.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("process %q is disconnected", display.Bounded(l.owner.Name)), drainLimit,
+				fmt.Sprintf("broker %d has not processed all that it has written", c.NodeID()))
+			return
+		}
+	}
 }
 
 func (l *Link) connected() bool {

@@ -158,6 +158,10 @@ func (d *Drain) flushAgain() {
 	}
 }
 
+// HasUnprocessed reports whether the broker has yet to process a request that the client has written.
+// It is false while progress depends on the test or on other members of a group.
+func (c *Conn) HasUnprocessed() bool { return c.IsOpen() && !c.input.drained() }
+
 func (dc drainingConn) mayHaveMore() bool {
 	return dc.flushesLeft > 0 && dc.conn.IsOpen() && dc.conn.input.produces.Load() != dc.produces
 }

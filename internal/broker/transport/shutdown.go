@@ -1,9 +1,11 @@
 package transport
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // drainTimeout limits, in real time, how long a stopping broker waits for clients to read their
@@ -53,6 +55,18 @@ func (s *Shutdown) Respond(why string) {
 		select {
 		case <-c.done:
 		case <-late.C:
+			noteUndelivered(conns)
+			return
+		}
+	}
+}
+
+// noteUndelivered adds a timeline row for the first connection that is still open, if any.
+func noteUndelivered(conns []*Conn) {
+	for _, c := range conns {
+		if !concurrent.Closed(c.done) {
+			c.server.set.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d stops", c.NodeID()), drainTimeout,
+				fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
 			return
 		}
 	}

@@ -35,7 +35,7 @@ func (c *Checker) unfinishedJoins(ofGroup func(id string) bool) (all []string) {
 		case c.mayStillReact(j.Since):
 			all = append(all, j.String())
 		default:
-			c.broker.Processes.Abandon(j)
+			c.broker.Processes.Abandon(j, c.reactionLimit)
 		}
 	}
 	return all
