@@ -42,8 +42,20 @@ func TestReferenceHasTheRules(t *testing.T) {
 	}
 	reference, err := os.ReadFile("../docs/reference/servicetest.md")
 	require.NoError(t, err)
-	table := "|---|\n" + strings.Join(rows, "") + "\n"
-	require.True(t, strings.Contains(string(reference), table), "the reference needs these rows:\n%s", table)
+	requireTable := func() {
+		table := "|---|\n" + strings.Join(rows, "") + "\n"
+		require.True(t, strings.Contains(string(reference), table), "the reference needs these rows:\n%s", table)
+	}
+	requireTable()
+
+	rows = nil
+	add("Only input", rulesOfRound(plan.Round{}))
+	add("No input", rulesOfRound(plan.Round{Event: plan.Quiet}))
+	add("Failing commits, writes or calls", rulesOfRound(plan.Round{Condition: plan.FailingWrites}))
+	add("The outage", rulesOfRound(plan.Round{Event: plan.Outage}))
+	add("A call that is held or hangs", rulesOfRound(plan.Round{Event: plan.HungCall}))
+	add("Anything else", rulesOfRound(plan.Round{Event: plan.Crash}))
+	requireTable()
 }
 
 func TestSeverityOfADuplicateAfterALostResponse(t *testing.T) {
