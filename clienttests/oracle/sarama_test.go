@@ -46,8 +46,10 @@ func startSarama(c clientConfig) (client, error) {
 	conf.Net.Proxy.Enable, conf.Net.Proxy.Dialer = true, saramaDialer(c)
 	conf.Net.ReadTimeout = sessionTimeout
 	conf.Metadata.RefreshFrequency, conf.Metadata.Retry.Backoff = metadataAge, backoff
-	if c.rack != "" { // after each interval it returns to the leader, and needs 100 ms to leave it again
-		conf.Metadata.RefreshFrequency = 10 * metadataAge
+	// sarama returns to the leader after each interval. If a busy machine needs longer than that to
+	// connect to the replica, the client never fetches.
+	if c.rack != "" {
+		conf.Metadata.RefreshFrequency = 30 * metadataAge
 	}
 	// Every request waits for the fetch on the same connection.
 	conf.Consumer.MaxWaitTime, conf.Consumer.Retry.Backoff = 15*time.Millisecond, backoff
