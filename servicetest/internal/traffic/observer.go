@@ -23,6 +23,8 @@ type Observer struct {
 	notes   []report.Note
 	cursors map[string]match.Cursor // by topic
 	news    func() []model.Event
+
+	hadRetries bool
 }
 
 // NewObserver returns the observer of a cluster on which no instance has started.
@@ -60,6 +62,7 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 		seen.Letters = append(seen.Letters, o.readNew(topic)...)
 	}
 	seen.Stored = o.store.read(inputs, blocks, len(o.notes)-1)
+	seen.HasRetries = o.hasRetries()
 	seen.Events = o.news()
 	seen.Group = o.k.Group(o.group).State()
 	in := o.k.Topic(o.contract.In)

@@ -34,6 +34,16 @@ func (r *Requests) WeakRetryTopic() (topic string, acks int16) {
 	return "", 0
 }
 
+// hasRetries reports whether such a topic has records.
+func (o *Observer) hasRetries() bool {
+	if !o.hadRetries {
+		topics := o.retryTopics()
+		isRetryTopic := func(topic string) bool { return slices.Contains(topics, topic) }
+		o.hadRetries = len(topics) > 0 && slices.ContainsFunc(o.OtherTopics(), isRetryTopic)
+	}
+	return o.hadRetries
+}
+
 // retriesOf returns the latest record of each such topic that was made from an input.
 func (o *Observer) retriesOf(in *verdict.Input) (retries []report.Retry) {
 	offsets := o.k.Group(o.group).State().Offsets

@@ -34,6 +34,7 @@ type Checker struct {
 	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance, or before Calm
 
 	isWorking        bool // the service has written or committed something
+	hasRetries       bool
 	comparedOrder    bool
 	unmatchedLetters int
 	invalid          map[int]bool
@@ -143,6 +144,7 @@ func (c *Checker) Observe(o Observation) []Finding {
 	for _, s := range o.Stored {
 		c.setStored(c.byNumber[s.Number], s.Effects)
 	}
+	c.hasRetries = c.hasRetries || o.HasRetries
 	c.isWorking = c.isWorking || len(o.Outputs)+len(o.Letters) > 0
 	c.open = slices.DeleteFunc(c.open, func(in *input) bool { return in.Optional || c.isFinished(in) })
 	return c.takeFindings()

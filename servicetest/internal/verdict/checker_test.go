@@ -28,9 +28,10 @@ import (
 //	commit OFFSET
 //	assign MEMBER           the member gets the partition
 //	commits MEMBER=OFFSET... they follow each other between two observations
-//	want-undone YES_OR_NO
+//	retry                   a retry topic has records
+//	want-undone, want-due   with yes or no
 //	want-early N...         the input that is committed without its result, if any; outputs-only
-//	members COUNT EPOCH
+//	members COUNT EPOCH     rebalancing
 //	disturb, recover
 //	want KIND RULE N...     a finding about an input, and perhaps another
 //	want-invalid N...
@@ -154,6 +155,10 @@ func (p *player) play(line string) {
 		p.observe(Observation{Events: []model.Event{{Kind: model.EventAssigned, Member: args[0], Partitions: partitionOfInput}}})
 	case "commits":
 		p.commits(args)
+	case "retry":
+		p.observe(Observation{HasRetries: true})
+	case "want-due":
+		require.Equal(p.t, p.has("yes"), p.c.Due())
 	case "want-undone":
 		require.Equal(p.t, p.has("yes"), p.c.HasUndoneCommit())
 	case "want-early":
@@ -164,6 +169,9 @@ func (p *player) play(line string) {
 		require.Equal(p.t, p.numbers, numbers)
 	case "members":
 		p.group.Members, p.group.Epoch, p.group.State = make([]model.MemberState, p.numbers[0]), int32(p.numbers[1]), "Stable"
+		if p.has("rebalancing") {
+			p.group.State = "PreparingRebalance"
+		}
 		p.observe(Observation{})
 	case "disturb":
 		p.c.Disturb()

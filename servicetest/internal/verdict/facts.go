@@ -57,6 +57,7 @@ type Observation struct {
 	Group            model.State
 	Events           []model.Event // of the group
 	Ends             []int64       // of the partitions of the input
+	HasRetries       bool          // another topic that the service reads has records
 }
 
 // Stored is the number of effects that the store has for an input.

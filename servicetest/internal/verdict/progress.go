@@ -76,11 +76,13 @@ func (c *Checker) Waive() {
 }
 
 // Due reports whether progress is due: the service is not starting or recovering, or it has already
-// committed the oldest unfinished input.
+// committed the oldest unfinished input. Such a commit says nothing if the input may wait in a retry
+// topic, or while a rebalance may keep an outbox from sending.
 func (c *Checker) Due() bool {
 	isRebalancing := len(c.group.Members) > 0 && !groupstate.Settled(c.group)
 	isSteady := c.isWorking && !c.isDisturbed && !isRebalancing
-	return isSteady || (len(c.open) > 0 && c.isCommitted(c.open[0]))
+	hasCommittedOldest := len(c.open) > 0 && c.isCommitted(c.open[0])
+	return isSteady || (hasCommittedOldest && !c.hasRetries && !isRebalancing)
 }
 
 // Unstored returns the unfinished inputs that lack an effect. The later inputs of a partition
