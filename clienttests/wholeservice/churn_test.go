@@ -180,6 +180,11 @@ const (
 var churnRuns = []run{
 	{name: "a timeout, a circuit breaker and limited retries", only: "Churn", not: `risk:`,
 		change: worker{calls: true, callTimeout: 10 * time.Second, breaker: 20 * time.Second, retries: 3}.skipping()},
+	{name: "long churn, with TLS, brokers and a data directory", only: long, relay: relay{hasInvalid: true, adapter: true},
+		change: func(t *testing.T, s *servicetest.Service) {
+			churnWithTLS(t, s)
+			s.Skip = []string{"Trickle"} // the adapter's short heartbeats make idle time expensive
+		}, want: []string{`PASS: TestWholeService/LongChurn`}},
 	{name: "pools", only: long, change: worker{onRevoke: growPools}.skipping(onlyDeployments...)},
 	{name: "a goroutine for each key", only: long, want: []string{`risk: .*may leak goroutines.* new keys`},
 		change: func(t *testing.T, s *servicetest.Service) {

@@ -77,6 +77,11 @@ func callsSetenv(t *testing.T, s *servicetest.Service) {
 	t.Cleanup(func() { assert.Empty(t, os.Getenv("RELAY_LEVEL")) })
 }
 
+func churnWithTLS(t *testing.T, s *servicetest.Service) {
+	s.Churn = true
+	s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
+}
+
 func strict(_ *testing.T, s *servicetest.Service) { s.Strict = true }
 
 var runs = []run{
@@ -158,10 +163,7 @@ var runs = []run{
 		s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(2*time.Minute))
 	}},
 	{name: "churn, with TLS, brokers and a data directory", inRealTime: true, relay: relay{adapter: true, hasInvalid: true}, only: "Churn", skips: 1,
-		change: func(t *testing.T, s *servicetest.Service) {
-			s.Churn = true
-			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
-		}, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime`}},
+		change: churnWithTLS, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime`}},
 	{name: "held calls", inRealTime: true, change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
 	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
