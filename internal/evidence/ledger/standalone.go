@@ -125,7 +125,7 @@ type standaloneSkip struct {
 // checkStandalone must be called before the account applies a commit from outside the group.
 func (a *account) checkStandalone(e *model.Event, log Log) {
 	h := a.p.histories.find(e.ClientID)
-	if h == nil || e.Offset != h.next && !h.sent.contains(e.Offset-1) {
+	if h == nil || (e.Offset != h.next && !h.sent.contains(e.Offset-1)) {
 		return
 	}
 	s := &standaloneSkip{at: e.At, history: h, offset: e.Offset}

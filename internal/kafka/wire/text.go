@@ -30,7 +30,8 @@ func sanitizeStrings(v reflect.Value) (err error) {
 		}
 	case reflect.String:
 		var s string
-		if s, err = sanitizeString([]byte(v.String())); err == nil {
+		s, err = sanitizeString([]byte(v.String()))
+		if err == nil {
 			v.SetString(s)
 		}
 	case reflect.Slice:
