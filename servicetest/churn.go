@@ -49,7 +49,7 @@ func longChurn(b *testbed) {
 	}
 }
 
-// choices omits what the service does not do, and the incidents of the subtests that Skip names.
+// choices omits what the service does not do, and the disturbances of the subtests that Skip names.
 func (b *testbed) choices() (c plan.Choices) {
 	runs := func(subtest string) bool { return !slices.Contains(b.service.Skip, subtest) }
 	joins, writes, calls := b.profile.joins, b.service.writes(b.known), b.profile.calls != 0

@@ -64,7 +64,7 @@ var (
 )
 
 // rulesOfRound returns the rules of the subtests that have the condition and the event of a round.
-// Unlike those, each incident lets an instance end, and requires the commits of the input after it.
+// Unlike those, each disturbance lets an instance end, and requires the commits of the input after it.
 func rulesOfRound(round plan.Round) rules {
 	r := incidentRules
 	switch {

@@ -38,7 +38,7 @@ import (
 // an event such as a rebalance:
 //
 //	Churn           about a dozen rounds; commits must also advance under steady input
-//	LongChurn       all combinations, incidents that take minutes, and leaks; it needs -tags faketime
+//	LongChurn       all combinations, disturbances of minutes, and leaks; it needs -tags faketime
 //
 // Run first sends a few records to measure the service's pace. If the first of them gets no correct
 // result, Run reports that and skips the subtests. If a result is missing or wrong without any

@@ -85,13 +85,13 @@ type Service struct {
 	Strict bool
 
 	// Churn adds the subtests Churn and LongChurn, in which one instance runs through many random
-	// incidents; see [Run]. Their seed is 1, unless Options has [fakekafka.Seed], or the environment
+	// disturbances; see [Run]. Their seed is 1, unless Options has [fakekafka.Seed], or the environment
 	// variable FAKEKAFKA_CHURN_SEED is a positive number or "random".
 	Churn bool
 
 	// Skip names subtests to leave out, so that the test's code shows each accepted risk. If it
 	// names RollingRestart, an instance may also fail at the stop that ends another subtest. Churn
-	// and LongChurn omit the incidents of the subtests that it names.
+	// and LongChurn omit the disturbances of the subtests that it names.
 	Skip []string
 }
 

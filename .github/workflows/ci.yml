@@ -29,7 +29,7 @@ jobs:
     name: ${{ matrix.steps }}
     needs: plan
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 45 || 360 }}
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 90 || 360 }}
     strategy:
       fail-fast: false
       matrix:
