@@ -23,7 +23,7 @@ const (
 	sweepEvery = 16
 )
 
-var program = keeper{limit: ports.MaxHeld(maxPorts)}
+var program = keeper{limit: maxPorts}
 
 // Keep takes over the ports of an ended instance, whose goroutines have a label. It calls release
 // after the last goroutine of a Kafka client among them has ended, or at the limit.
@@ -62,7 +62,7 @@ func (k *keeper) keep(in instance) {
 	if k.unswept >= sweepEvery {
 		k.sweep()
 	}
-	for k.ports > k.limit {
+	for k.ports > ports.MaxHeld(k.limit) {
 		k.release(k.instances[0])
 		k.instances = slices.Delete(k.instances, 0, 1)
 	}
