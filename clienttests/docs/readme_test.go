@@ -56,7 +56,8 @@ func TestReadme(t *testing.T) {
 	}
 }
 
-// The README begins with the test that tools/setup writes, and then has the commands that run it.
+// The README begins with the test that tools/setup writes, and then has the commands that run it
+// and those for a clone.
 func TestReadmeBeginsWithTheFirstTest(t *testing.T) {
 	const screen = 25 // lines
 	top := strings.Join(strings.Split(readText(t, "../..", "README.md"), "\n")[:screen], "\n")
@@ -65,6 +66,9 @@ func TestReadmeBeginsWithTheFirstTest(t *testing.T) {
 	assert.Regexp(t, testFunction, block[1])
 	assert.Contains(t, readText(t, "../../examples/kafkatest", "franzgo_test.go"), block[1])
 	assert.Contains(t, top, "    go -C kafkatest test\n")
+	assert.Contains(t, top, "`go run ./cmd/fakekafka`")
+	assert.Contains(t, top, "`go test work`")
+	assert.Regexp(t, `(?m)^readme\(\) .* go test work; }$`, readText(t, "../../.ci", "run"))
 }
 
 // The README quotes a report of the tutorial, whose output TestTutorial checks.
