@@ -163,7 +163,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p := &Process{app: a, in: in}
 	p.processHandle = core.NewProcessHandle(a.k.core, p.step, p.suspendStep)
 	var err error
-	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, in.Crashed); err != nil {
+	if p.link, err = a.k.embeddedNow().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, in.Crashed); err != nil {
 		return supervisor.Program{}, err
 	}
 	if a.k.core.Options.Harness != nil && leftovers.KeepsPorts {
@@ -183,7 +183,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p.announce()
 	return supervisor.Program{
 		Run: func(ctx context.Context) error {
-			a.k.embedded().RestoreFetchCapAt(ctx)
+			a.k.embeddedNow().RestoreFetchCapAt(ctx)
 			if h := a.k.core.Options.Harness; h != nil && h.WrapContext != nil {
 				ctx = h.WrapContext(ctx, a.name)
 			}
@@ -212,7 +212,7 @@ func (a *App) note(kind supervisor.EventKind, event string, err error) {
 		a.Process().link.RecordEnd(event, kind == supervisor.AbnormalEnd)
 		return
 	}
-	a.k.embedded().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.k.Name(a.name), Cause: event})
+	a.k.embeddedNow().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.k.Name(a.name), Cause: event})
 }
 
 func (a *App) fail(err error) {
@@ -242,6 +242,7 @@ func (a *App) fail(err error) {
 // For an application with several members in a group, see [Group.LeaveTogether].
 func (a *App) Stop() error {
 	a.k.helper.Helper()
+	a.k.catchUp()
 	err := a.withReplica(func(a *App) error { return a.explainStop(a.s.Stop) })
 	return a.k.reportError(fmt.Sprintf("Stop of process %q", a.name), err)
 }
@@ -252,6 +253,7 @@ func (a *App) Stop() error {
 // then, until they time out, or until [Process.Expire]. Its ports stay reserved while the function
 // runs.
 func (a *App) Crash() {
+	a.k.catchUp()
 	_ = a.withReplica(func(a *App) error {
 		a.s.Crash()
 		return nil
@@ -272,6 +274,7 @@ func (a *App) Crash() {
 // counts while its member remains.
 func (a *App) Restart() error {
 	a.k.helper.Helper()
+	a.k.catchUp()
 	a.restarts.Add(1)
 	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.explainStop(a.s.Restart))
 }

@@ -24,6 +24,10 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // are lost only if a stalled replica takes over or the election is unclean. With a single broker,
 // partitions have no leader until Start.
 //
+// Stop waits up to a second for the responses that are ready, that [BrokerHandle.Latency] delays, or
+// whose hook is running. It drops the requests that a hold, a pause or a Delay blocks. If a hook calls
+// Stop, it waits only for the hooks of the waiting requests that it ends.
+//
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.
 func (b *BrokerHandle) Stop() error {
@@ -63,7 +67,7 @@ func (b *BrokerHandle) Restart() error {
 // it.
 func (b *BrokerHandle) Addr() string {
 	b.k.helper.Helper()
-	server, err := b.k.embedded().Servers.Find(int32(b.id))
+	server, err := b.k.embeddedNow().Servers.Find(int32(b.id))
 	if err != nil {
 		_ = b.k.reportError(fmt.Sprintf("Addr of broker %d", b.id), err)
 		return ""

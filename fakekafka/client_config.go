@@ -130,7 +130,7 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	}
 	c.ShortTimers = !o.keepTimers
 	if !k.IsReal() {
-		l := k.embedded().Groups.Ledger()
+		l := k.embeddedNow().Groups.Ledger()
 		c.Polled = func(group, topic string, partition int32, offset int64) {
 			l.Polled(group, ledger.TopicPartition{Topic: topic, Partition: partition}, offset)
 		}
@@ -154,7 +154,7 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 		c.Real, c.KeepSASL = true, true
 		return nil
 	}
-	login, err := k.embedded().Security.Realm.Login(k.core.Options.Broker.Security, o.user)
+	login, err := k.embeddedNow().Security.Realm.Login(k.core.Options.Broker.Security, o.user)
 	if errors.Is(err, authn.ErrSeveralUsers) {
 		return fmt.Errorf("%w; select one with the option fakekafka.AsUser", err)
 	}

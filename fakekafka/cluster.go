@@ -94,6 +94,7 @@ func (k *Cluster) Close() {
 	if k.core.Prefix != "" {
 		return
 	}
+	k.catchUp()
 	k.apps.crashAll()
 	k.core.StopRegistry()
 	if err := k.core.Backend.Close(); err != nil {

@@ -40,7 +40,7 @@ func (k *Cluster) pick(inGo, anyLanguage string) string { return k.audience().Pi
 // clusterTest implements core.Test.
 type clusterTest struct{ k *Cluster }
 
-func (t clusterTest) Embedded() *broker.Cluster { return t.k.embedded() }
+func (t clusterTest) Embedded() *broker.Cluster { return t.k.embeddedNow() }
 
 func (t clusterTest) ClientView(group string) GroupState {
 	return (&Group{k: t.k, id: group}).ownedState()
@@ -96,7 +96,7 @@ func (t clusterTest) Release() (stillHeld []string) {
 
 func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {
 	err := core.WithEncoder(t.k.Topic(topic), e).loadRecords(next)
-	return t.k.reportError(t.k.pick("Load into topic ", "cannot write to topic ")+topic, err)
+	return t.k.reportWrite(t.k.pick("Load into topic ", "cannot write to topic ")+topic, err)
 }
 
 func (clusterTest) Await(tb testing.TB, topic, want any) []*match.Record {
@@ -121,7 +121,7 @@ func (t clusterTest) Diagnose(w diagnose.Wait, topic string) diagnose.Cluster {
 
 func (t clusterTest) ProduceInTransaction(topic string, record any, commit bool) error {
 	r := record.(Record)
-	return t.k.embedded().Meta.ProduceInTransaction(topic, r.Partition, r.logRecord(), commit)
+	return t.k.embeddedNow().Meta.ProduceInTransaction(topic, r.Partition, r.logRecord(), commit)
 }
 
 func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }

@@ -8,7 +8,10 @@ import (
 )
 
 // Count returns the number of requests that the rule has acted on.
-func (f *FaultRule) Count() int { return f.rule.Acted() }
+func (f *FaultRule) Count() int {
+	f.k.catchUp()
+	return f.rule.Acted()
+}
 
 // Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts when it matches,
 // so its hook may still be running and its response may not have been sent.

@@ -20,7 +20,7 @@ import (
 func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 	if !g.k.IsReal() {
 		tp := ledger.TopicPartition{Topic: g.k.Name(topic), Partition: partition}
-		g.k.embedded().Groups.Ledger().MarkHandled(g.id, tp, offset)
+		g.k.embeddedNow().Groups.Ledger().MarkHandled(g.id, tp, offset)
 	}
 }
 

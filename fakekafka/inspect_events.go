@@ -44,4 +44,4 @@ func (k *Cluster) Events(from int64, limit int) EventPage {
 }
 
 // StartedAt returns the brokers' time when the cluster started. Timelines count from it.
-func (k *Cluster) StartedAt() time.Time { return k.embedded().Journal.StartedAt() }
+func (k *Cluster) StartedAt() time.Time { return k.embeddedNow().Journal.StartedAt() }

@@ -70,7 +70,7 @@ func (l ListenerInfo) Bootstrap() string {
 // Listeners returns the client listeners in the order in which they were given.
 func (k *Cluster) Listeners() []ListenerInfo {
 	var all []ListenerInfo
-	for _, l := range k.embedded().Servers.Listeners() {
+	for _, l := range k.embeddedNow().Servers.Listeners() {
 		all = append(all, ListenerInfo{l.Name, SecurityProtocol(l.Protocol), l.Addrs(), l.BoundAddrs()})
 	}
 	return all
@@ -105,13 +105,13 @@ func ClusterID(id string) Option {
 }
 
 // ClusterID returns the cluster ID that clients see.
-func (k *Cluster) ClusterID() string { return k.embedded().Meta.ClusterID }
+func (k *Cluster) ClusterID() string { return k.embeddedNow().Meta.ClusterID }
 
 // NodeIDs returns the node IDs of the current brokers in ascending order. Unless [Broker] sets them,
 // IDs start at the setting node.id, by default 1.
 func (k *Cluster) NodeIDs() []int {
 	var ids []int
-	for _, server := range k.embedded().Servers.All() {
+	for _, server := range k.embeddedNow().Servers.All() {
 		ids = append(ids, int(server.ID))
 	}
 	return ids

@@ -31,7 +31,7 @@ func (t *lockstepTest) Unattended() {
 	t.noticed = true
 	text := k.diagnose().Group(t.g.id).BlockedJoin()
 	if k.tb == nil {
-		k.embedded().Log.Warn(text)
+		k.embeddedNow().Log.Warn(text)
 		return
 	}
 	k.tb.Log("fakekafka: " + text)

@@ -32,7 +32,7 @@ func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Co
 // dial returns a *net.OpError if it fails. own returns the addresses that the caller has been given.
 func (k *Cluster) dial(ctx context.Context, network, addr string, own func() []string) (net.Conn, error) {
 	if k.core.Options.Memory != nil {
-		nc, err := k.core.Options.Memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
+		nc, err := k.core.Options.Memory.DialContext(ctx, k.embeddedNow().Servers.BoundAddr(addr))
 		isUnknown := errors.Is(err, syscall.ECONNREFUSED) && !slices.Contains(append(own(), k.Addrs()...), addr)
 		if op, ok := err.(*net.OpError); ok && isUnknown {
 			op.Err = fmt.Errorf("%w: the in-memory network has only the brokers at %q", op.Err, k.Addrs())

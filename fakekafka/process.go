@@ -53,6 +53,7 @@ func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.
 func (p *Process) Evict(groups ...string) int {
+	p.app.k.catchUp()
 	defer p.app.k.settle()
 	return p.link.Evict(p.app.k.scopedNames(groups))
 }
@@ -61,6 +62,7 @@ func (p *Process) Evict(groups ...string) int {
 // that it has acquired, as their timeouts would. The clock does not move, so other clients keep
 // theirs.
 func (p *Process) Expire() {
+	p.app.k.catchUp()
 	p.link.Expire()
 	p.app.k.settle()
 }

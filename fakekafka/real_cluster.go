@@ -36,8 +36,19 @@ func embeddedOnly(name string, option Option) Option {
 // selects. There, calls that need the embedded broker skip the test. See docs/real-cluster.md.
 func (k *Cluster) IsReal() bool { return k.core.IsReal() }
 
-// embedded returns the in-process broker. On a real cluster it skips the test instead.
+// embedded calls catchUp and returns the in-process broker. On a real cluster it skips the test instead.
 func (k *Cluster) embedded() *broker.Cluster {
+	if k.IsReal() {
+		k.helper.Helper()
+	}
+	b := k.embeddedNow()
+	b.CatchUp()
+	return b
+}
+
+// embeddedNow is embedded without catchUp. It is for writes, for the calls of an instance, and for
+// values that no fetch changes.
+func (k *Cluster) embeddedNow() *broker.Cluster {
 	if k.IsReal() {
 		k.helper.Helper()
 		k.skipIfReal(k.tb)

@@ -28,7 +28,7 @@ func (k *Cluster) unencodedInput(except string) (hints []string) {
 	if k.core.Registry() == nil || k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
-	for _, name := range k.embedded().Meta.Load().TopicNames() {
+	for _, name := range k.embeddedNow().Meta.Load().TopicNames() {
 		if k.owns(name) && name != except && len(hints) < maxHints {
 			hints = append(hints, k.Topic(name).view().Unencoded(recentRecords)...)
 		}

@@ -9,6 +9,26 @@ import (
 // settle ends every control call, so that later calls see its effect on the brokers.
 func (k *Cluster) settle() { k.core.Backend.Rest() }
 
+// catchUp waits for the fetches that Produce and Load have woken. A call needs it only if it does not
+// begin with embedded, Backend.Look, a control of the Backend or a wait.
+func (k *Cluster) catchUp() {
+	if !k.IsReal() {
+		k.embeddedNow().CatchUp()
+	}
+}
+
+// reportWrite is reportError for a call that only appends records. The next other call waits for the
+// fetches that it has woken.
+func (k *Cluster) reportWrite(call string, err error) error {
+	if err != nil || k.IsReal() {
+		k.helper.Helper()
+		return k.reportError(call, err)
+	}
+	k.embeddedNow().EndWrite()
+	k.releaseBeforeCleanups()
+	return nil
+}
+
 // reportError finishes a control call that can fail. It calls settle, and returns err prefixed with
 // the call's name. Under Start an error also fails the test, so that the test need not check it.
 func (k *Cluster) reportError(call string, err error) error {

@@ -40,10 +40,10 @@ func OAuthBearer(validate OAuthValidator) Option {
 // RequiresAuthentication reports whether any listener requires SASL or a client certificate, or
 // ACLs restrict what clients may do.
 func (k *Cluster) RequiresAuthentication() bool {
-	if k.embedded().Authorizer != nil {
+	if k.embeddedNow().Authorizer != nil {
 		return true
 	}
-	return k.embedded().Security.Realm.Any(func(p *authn.Policy) bool { return p.SASL != nil || p.RequiresCertificate() })
+	return k.embeddedNow().Security.Realm.Any(func(p *authn.Policy) bool { return p.SASL != nil || p.RequiresCertificate() })
 }
 
 // UserHandle controls the credentials and SASL sessions of one user.

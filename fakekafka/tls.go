@@ -30,7 +30,7 @@ func MutualTLS() Option {
 func (k *Cluster) withCerts(call string, fn func(*certs.Store) error) error {
 	k.helper.Helper()
 	err := errors.New("no listener uses TLS; start the cluster with the option TLS(nil)")
-	if store := k.embedded().Security.Realm.Certs; store != nil {
+	if store := k.embeddedNow().Security.Realm.Certs; store != nil {
 		err = fn(store)
 	}
 	if err == nil {
@@ -44,7 +44,7 @@ func (k *Cluster) withCerts(call string, fn func(*certs.Store) error) error {
 // under [Start], fails the test.
 func (k *Cluster) ClientTLS() (config *tls.Config) {
 	k.helper.Helper()
-	if k.embedded().Security.Realm.Any((*authn.Policy).RequiresCertificate) {
+	if k.embeddedNow().Security.Realm.Any((*authn.Policy).RequiresCertificate) {
 		return k.ClientTLSFor("client")
 	}
 	_ = k.withCerts("ClientTLS", func(s *certs.Store) error {

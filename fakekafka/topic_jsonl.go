@@ -23,7 +23,7 @@ import (
 // docs/seeding.md for the format.
 func (t *TopicHandle) Load(r io.Reader) error {
 	t.k.helper.Helper()
-	return t.k.reportError(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))
+	return t.k.reportWrite(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))
 }
 
 // LoadFile is Load from a file.
@@ -34,7 +34,7 @@ func (t *TopicHandle) LoadFile(path string) error {
 		defer f.Close()
 		err = t.load(f)
 	}
-	return t.k.reportError(fmt.Sprintf("LoadFile(%q) into topic %s", path, t.name), err)
+	return t.k.reportWrite(fmt.Sprintf("LoadFile(%q) into topic %s", path, t.name), err)
 }
 
 // LoadFormat returns a handle whose Load and LoadFile read input in a given format. Without it they

@@ -145,7 +145,7 @@ func (l *loader) stage() error {
 		for l.run = l.run[:0]; len(order) > 0 && int32(order[0]>>32) == partition; order = order[1:] {
 			l.run = append(l.run, pending[int32(order[0])].Record)
 		}
-		batches, err := l.t.k.embedded().Meta.PrepareBatches(l.t.name, partition, l.run)
+		batches, err := l.t.k.embeddedNow().Meta.PrepareBatches(l.t.name, partition, l.run)
 		if err != nil {
 			return l.firstRejected(pending, err)
 		}
@@ -157,7 +157,7 @@ func (l *loader) stage() error {
 // firstRejected returns the error of the first record that the topic rejects, or else batchErr.
 func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 	for _, r := range records {
-		if err := l.t.k.embedded().Meta.CheckRecord(l.t.name, r.Record); err != nil {
+		if err := l.t.k.embeddedNow().Meta.CheckRecord(l.t.name, r.Record); err != nil {
 			return &jsonl.LineError{Line: r.line, Element: r.element, Err: err}
 		}
 	}
@@ -168,7 +168,7 @@ func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 func (l *loader) commit() error {
 	l.t.advanceRoundRobin(l.roundRobinOffset, l.partitions)
 	for _, p := range sorted.Keys(l.batches) {
-		if _, err := l.t.k.embedded().Meta.AppendBatches(l.t.name, p, l.batches[p]); err != nil {
+		if _, err := l.t.k.embeddedNow().Meta.AppendBatches(l.t.name, p, l.batches[p]); err != nil {
 			return err
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // Produce validates and appends records in order, without a client. They can be fetched when it
-// returns.
+// returns. The records of consecutive calls can share a poll.
 func (t *TopicHandle) Produce(records ...Record) error {
 	t.k.helper.Helper()
 	t.k.hint(ignoredPartitionHint(records))
@@ -25,7 +25,7 @@ func (t *TopicHandle) Produce(records ...Record) error {
 	if err == nil {
 		t.k.hint(t.firstRetentionHint(records))
 	}
-	return t.k.reportError("Produce to topic "+t.name, err)
+	return t.k.reportWrite("Produce to topic "+t.name, err)
 }
 
 // encode returns the records in the wire format of the handle's schema registry, if it has one.

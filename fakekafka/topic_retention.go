@@ -8,7 +8,7 @@ import (
 // expiryTime returns the Unix milliseconds before which records exceed the topic's retention.ms.
 func (t *TopicHandle) expiryTime() int64 {
 	if !t.k.IsReal() {
-		if topic := t.k.embedded().Meta.Load().Topic(t.name); topic != nil {
+		if topic := t.k.embeddedNow().Meta.Load().Topic(t.name); topic != nil {
 			return t.k.core.Backend.Now().UnixMilli() - topic.Configs.RetentionMs
 		}
 	}
@@ -21,7 +21,7 @@ func (t *TopicHandle) retentionHint(seeded, expired int) string {
 	if t.k.IsReal() || seeded == 0 {
 		return ""
 	}
-	topic := t.k.embedded().Meta.Load().Topic(t.name)
+	topic := t.k.embeddedNow().Meta.Load().Topic(t.name)
 	if topic == nil || !topic.Configs.CleanupPolicyDelete {
 		return ""
 	}

@@ -2,8 +2,10 @@ package controls
 
 import (
 	"net"
+	"runtime"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,8 +17,9 @@ import (
 // stallingListener accepts connections whose writes block from when isStalled is set until resumed is closed.
 type stallingListener struct {
 	net.Listener
-	isStalled atomic.Bool
-	resumed   chan struct{}
+	showsSocket bool // the broker can inspect the sockets, which are not full
+	isStalled   atomic.Bool
+	resumed     chan struct{}
 }
 
 type stallingConn struct {
@@ -24,10 +27,18 @@ type stallingConn struct {
 	l *stallingListener
 }
 
+type inspectableConn struct {
+	stallingConn
+	syscall.Conn
+}
+
 func (l *stallingListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
+	}
+	if l.showsSocket {
+		return inspectableConn{stallingConn{conn, l}, conn.(syscall.Conn)}, nil
 	}
 	return stallingConn{conn, l}, nil
 }
@@ -41,7 +52,20 @@ func (c stallingConn) Write(b []byte) (int, error) {
 
 func TestControlContinuesAfterItsTimeLimit(t *testing.T) {
 	t.Parallel()
-	l := &stallingListener{resumed: make(chan struct{})}
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows does not report whether a socket is full")
+	}
+	requireOneRow(t, true, `a call continues after 2s, although broker 1 is still handling a request of client "a"`)
+}
+
+func TestControlAssumesThatAHiddenSocketIsFull(t *testing.T) {
+	t.Parallel()
+	requireOneRow(t, false, `a call continues after 100ms, although client "a" has not read a response of broker 1`)
+}
+
+// requireOneRow releases a request whose response cannot be written, and makes a second control.
+func requireOneRow(t *testing.T, showsSocket bool, row string) {
+	l := &stallingListener{showsSocket: showsSocket, resumed: make(chan struct{})}
 	k := fk.Start(t, orders, fk.ListenFunc(func(network, address string) (_ net.Listener, err error) {
 		l.Listener, err = net.Listen(network, address)
 		return l, err
@@ -54,6 +78,5 @@ func TestControlContinuesAfterItsTimeLimit(t *testing.T) {
 	l.isStalled.Store(true)
 	hold.Release()
 	k.Topic("orders").BumpLeaderEpoch(0)
-	const row = `a call continues after 2s, although broker 1 is still handling a request of client "a"`
 	require.Equal(t, 1, strings.Count(k.Timeline(), row), "only the first call waits\n%s", k.Timeline())
 }

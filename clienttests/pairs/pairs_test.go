@@ -87,7 +87,7 @@ func (p pair) name() string {
 // isInFixedPart prefers the pairs whose first call frees a request. A new row leaves the choice as it is.
 func (p pair) isInFixedPart() bool {
 	oneIn := uint32(150)
-	if p.first.frees {
+	if p.first.frees || p.first.name == "TopicHandle.Produce" { // it leaves its wait to the second call
 		oneIn = 6
 	}
 	return crc32.ChecksumIEEE([]byte(p.name()))%oneIn == 0

@@ -45,6 +45,7 @@ func (e Embedded) SetCommitted(group, topic string, offsets map[int32]int64) err
 
 // administer passes a request that never waits to a group's coordinator, and checks its response.
 func (e Embedded) administer(group string, req kmsg.Request, check func(kmsg.Response) error) error {
+	e.CatchUp()
 	const ticket = groups.Ticket(math.MaxUint64) // the coordinator counts up from 1
 	return e.Controls.Run(group, func(now time.Time, shard *groups.Shard) (groups.Effects, error) {
 		effects := shard.Handle(now, groups.Command{Ticket: ticket, Request: req})

@@ -8,13 +8,17 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// These methods implement Backend by calling the responsible component of the broker.
+// These methods implement Backend by calling the responsible component of the broker. Controls and
+// Look begin with CatchUp.
 
 func (e Embedded) Addrs() []string { return e.Servers.Addrs() }
 
 func (e Embedded) CheckOpen() error { return e.Runner.CheckOpen() }
 
-func (e Embedded) Look(fn func()) { e.Loop.Inspect(fn) }
+func (e Embedded) Look(fn func()) {
+	e.CatchUp()
+	e.Loop.Inspect(fn)
+}
 
 func (e Embedded) Await(ctx context.Context, check func() bool) error {
 	return e.Loop.Await(ctx, check)
@@ -24,13 +28,23 @@ func (e Embedded) AwaitDrain(ctx context.Context) error { return e.Servers.Await
 
 func (e Embedded) Rest() { e.Settle() }
 
-func (e Embedded) CreateTopicNow(spec TopicSpec) error { return e.Meta.CreateTopicNow(spec) }
+func (e Embedded) CreateTopicNow(spec TopicSpec) error {
+	e.CatchUp()
+	return e.Meta.CreateTopicNow(spec)
+}
 
-func (e Embedded) DeleteTopicNow(topic string) error { return e.Meta.DeleteTopicNow(topic) }
+func (e Embedded) DeleteTopicNow(topic string) error {
+	e.CatchUp()
+	return e.Meta.DeleteTopicNow(topic)
+}
 
-func (e Embedded) GrowTopic(topic string, n int) error { return e.Meta.GrowTopic(topic, n) }
+func (e Embedded) GrowTopic(topic string, n int) error {
+	e.CatchUp()
+	return e.Meta.GrowTopic(topic, n)
+}
 
 func (e Embedded) SetTopicConfig(topic, key string, value *string) error {
+	e.CatchUp()
 	return e.Meta.SetTopicConfig(topic, key, value)
 }
 
@@ -49,6 +63,7 @@ func (e Embedded) ProduceTo(topic string, partition int32, records []partitionlo
 }
 
 func (e Embedded) DeleteRecordsTo(topic string, partition int32, offset int64) error {
+	e.CatchUp()
 	return e.Meta.DeleteRecordsTo(topic, partition, offset)
 }
 

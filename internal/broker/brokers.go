@@ -41,10 +41,10 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	return nil
 }
 
-// beginShutdown notes a broker's live members and waiting requests. It runs on the loop.
+// beginShutdown notes a broker's live members and connections. It runs on the loop.
 func (c *Cluster) beginShutdown(n *transport.Server) *transport.Shutdown {
 	c.Groups.BrokerStops(n.ID)
-	return n.BeginShutdown(c.Groups.WaitingAt(n.ID))
+	return n.BeginShutdown()
 }
 
 // StartBroker starts a stopped broker on its previous port. It returns as a follower: leaders that

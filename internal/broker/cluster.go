@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/admin"
@@ -49,6 +50,8 @@ type Cluster struct {
 	restarts *coordinator.FastRestart // nil without Options.FastRestart
 	handlers *handlerTable
 	storage  *persist.Manager // nil without a data directory
+
+	writes, settledWrites atomic.Uint64 // see CatchUp
 }
 
 // New starts a cluster. When it returns, the topics exist and the listeners accept connections.
@@ -223,16 +226,6 @@ func (c *Cluster) tick(now time.Time) {
 	c.Scripts.Tick(now)
 	c.Groups.Tick(now)
 	c.Shares.Tick(now)
-}
-
-// Settle ends every control call. It waits until the scripted members have reacted, and until each
-// request that the call has freed or ended is handled or waits for something else.
-func (c *Cluster) Settle() {
-	c.Scripts.AwaitIdle()
-	if c.Servers.AwaitFreed() { // scripted members may react to those requests, and free others
-		c.Scripts.AwaitIdle()
-		c.Servers.AwaitFreed()
-	}
 }
 
 // Seed returns the seed of the cluster's random IDs and choices.

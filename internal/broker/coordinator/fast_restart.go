@@ -136,7 +136,7 @@ func (f *FastRestart) beforeJoin(r *transport.Request, joiner wire.Member) error
 func (f *FastRestart) delayJoin(r *transport.Request, joiner wire.Member, wait time.Duration) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
-	if err := r.WaitFor(ctx.Done(), transport.DropRequest); err != nil {
+	if err := r.WaitFor(transport.ForTimer, ctx.Done(), transport.DropRequest); err != nil {
 		return 0, err
 	}
 	return eventloop.Call(f.co.Loop, func() time.Duration { return f.makeWay(r, joiner) })

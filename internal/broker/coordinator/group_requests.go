@@ -96,9 +96,12 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 		w.likelyWaits = true // so that dispatch sends no second update
 		w.updates <- requestUpdate{keptOut: true}
 	}
-	isWaiting := sh.waiting[w.Ticket] == w || co.keptOut[w.Ticket] == w
-	if conn, ok := w.peer.(*transport.Conn); ok && isWaiting {
-		conn.Waits()
+	switch {
+	case w.peer == nil:
+	case co.keptOut[w.Ticket] == w:
+		w.peer.Waits(transport.ForLockstep, nil)
+	case sh.waiting[w.Ticket] == w:
+		w.peer.Waits(transport.ForMembers, nil)
 	}
 }
 
@@ -202,21 +205,6 @@ func (co *Groups) lookedUp(node int32, group string) {
 		now := co.Clock.Now()
 		co.apply(now, sh, sh.LookedUp(now, group))
 	}
-}
-
-// WaitingAt returns the connections to a broker that wait for a response from a shard. It runs on
-// the loop.
-func (co *Groups) WaitingAt(broker int32) (all []*transport.Conn) {
-	waiting := inOrder(co.keptOut)
-	for _, sh := range co.order {
-		waiting = append(waiting, inOrder(sh.waiting)...)
-	}
-	for _, w := range waiting {
-		if c, ok := w.peer.(*transport.Conn); ok && c.NodeID() == broker {
-			all = append(all, c)
-		}
-	}
-	return all
 }
 
 // inOrder returns requests in the order of their arrival.

@@ -86,7 +86,6 @@ func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest, likelyWai
 	}
 	if n.keptOut {
 		r.NoteDelay(transport.Delay{Kind: transport.ByLockstep, Name: wire.GroupOf(r.Body)})
-		defer r.Peer.LongPoll()() // it waits for the test, so it is not in flight
 		return co.whileParked(r, w)
 	}
 	return n, err

@@ -48,10 +48,8 @@ func (f *fetchOp) wait() error {
 	default:
 	}
 	f.box.setWake(f.wake)
-	over := f.r.Peer.LongPoll()
 	err := f.waitIn(f.box)
 	f.wake.End(f.r)
-	over()
 	if err == nil && !f.overtaken {
 		f.unlock()
 		f.r.EndWait()
@@ -91,10 +89,7 @@ func (f *fetchOp) waitIn(box *inbox) error {
 	var ahead chan transport.Frame
 
 	enough := f.subscribe(box, f.targets)
-	for closing := false; !enough; {
-		if closing {
-			return eventloop.ErrClosed
-		}
+	for !enough {
 		if f.sum > 0 {
 			f.r.NoteDelay(transport.Delay{Kind: transport.ByMinBytes, Bytes: f.sum, MinBytes: f.minBytes, Limit: wait})
 		}
@@ -105,8 +100,6 @@ func (f *fetchOp) waitIn(box *inbox) error {
 		case <-capRestored:
 			f.lock()
 			return nil
-		case <-f.r.Peer.Closing():
-			closing = true
 		case <-f.timer.C:
 			left := time.Until(until)
 			if left <= 0 {

@@ -22,7 +22,7 @@ func (p *produceOp) awaitFollowers() error {
 	defer p.r.EndDelay()
 	for _, e := range entries {
 		p.r.NoteDelay(transport.Delay{Kind: transport.ByFollowers, Name: e.part.Topic})
-		if err := p.r.WaitFor(e.ack.Done, transport.DropRequest); err != nil {
+		if err := p.r.WaitFor(transport.ForReplicas, e.ack.Done, transport.DropRequest); err != nil {
 			return err
 		}
 		if e.resp.ErrorCode == 0 {

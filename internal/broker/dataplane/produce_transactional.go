@@ -1,6 +1,7 @@
 package dataplane
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -111,7 +113,7 @@ func (p *produceOp) askCoordinator(producer transactions.Producer, entries []*pr
 		if err != nil || codes[0] != wire.ConcurrentTransactions || !p.addsPartitions() || !time.Now().Before(until) {
 			return codes, err
 		}
-		if err := p.r.Sleep(v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
+		if err := p.r.Sleep(context.Background(), transport.ForTimer, v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
 			return codes, err
 		}
 	}

@@ -2,10 +2,7 @@ package eventloop
 
 import (
 	"fmt"
-	"runtime"
 	"runtime/debug"
-	"slices"
-	"sync/atomic"
 )
 
 // User code (When, Observe, Reply, a custom assignor) runs on its own goroutine while its caller
@@ -58,41 +55,10 @@ func (rn *Runner) callbackGoroutine(report func(string, []byte), where string, f
 			report(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
 		}
 	}()
-	take := invoke(fn)
+	var take func()
+	asCallback(func() { take = fn() })
 	ended = true
 	result <- take
-}
-
-// activeCallbacks counts the running callbacks of all clusters.
-var activeCallbacks atomic.Int64
-
-// invoke calls fn. Every callback runs below this function, which marks its goroutine.
-//
-//go:noinline
-func invoke(fn func() func()) func() { return fn() }
-
-// invokePC is the return address that invoke leaves on a callback's stack.
-var invokePC = func() uintptr {
-	var pc [1]uintptr
-	invoke(func() func() { runtime.Callers(2, pc[:]); return nil })
-	return pc[0]
-}()
-
-// InCallback reports whether the caller runs in a user's callback, of any cluster.
-func InCallback() bool {
-	if activeCallbacks.Load() == 0 {
-		return false
-	}
-	var pcs [64]uintptr
-	for skip := 0; ; skip += len(pcs) {
-		n := runtime.Callers(skip, pcs[:])
-		if slices.Contains(pcs[:n], invokePC) {
-			return true
-		}
-		if n < len(pcs) {
-			return false
-		}
-	}
 }
 
 // ReportUser reports a mistake in the test's own code.

@@ -180,7 +180,10 @@ func (l *loop) Close() {
 	Signal(l.wake)
 }
 
-func (l *loop) Run() {
+// Run is the loop's goroutine.
+func (l *loop) Run() { asLoop(l.run) }
+
+func (l *loop) run() {
 	defer close(l.done)
 	var timer *time.Timer
 	var batch []func()

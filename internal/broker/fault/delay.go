@@ -41,7 +41,7 @@ func (w *ruleRun) delay(rule *Rule) error {
 	if owner != nil && owner.Cleanup != nil {
 		defer context.AfterFunc(owner.Cleanup, lift)()
 	}
-	err := r.SleepWhile(ctx, rule.Action.Delay)
+	err := r.Sleep(ctx, transport.ForTimer, rule.Action.Delay)
 	if err == nil && owner.InCleanup() {
 		w.in.noteRule(rule, r, "no longer delayed, because the test's cleanup stops its process")
 	}

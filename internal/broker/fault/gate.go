@@ -87,7 +87,8 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	g.in.affected.note(r)
 	// Set this before enter notifies the waits, or they would see the client as still busy.
 	r.Session.Blocked.Begin(r.Key, transactionalIDs(r.Body))
-	r.Peer.HoldUntil(g.open)
+	r.Peer.Waits(transport.ForTest, g.open)
+	defer r.Peer.Continues()
 	g.in.Groups.Blocked(r)
 	r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: g.Name})
 	defer r.EndDelay()
@@ -97,5 +98,5 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	if !concurrent.Closed(open) { // a scripted request that need not wait keeps its turn
 		defer r.Peer.Park()()
 	}
-	return r.WaitForTest(open, o)
+	return r.WaitFor(transport.ForTest, open, o)
 }

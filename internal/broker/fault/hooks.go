@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
@@ -27,9 +28,16 @@ func (in *Injector) runHook(rule *Rule, call *Call, kind string, fn func()) bool
 // runCallback is eventloop.Runner.RunCallback for a rule's function. No control waits for the request
 // meanwhile, because the function may block, or be the caller of that control.
 func (in *Injector) runCallback(rule *Rule, call *Call, kind string, fn func() (take func())) bool {
-	conn, _ := call.Peer.(*transport.Conn)
-	defer conn.SetAside()()
-	return in.Runner.RunCallbackFor(in.reporter(rule), kind+" of "+rule.Name, fn)
+	call.Peer.Waits(transport.ForCallback, nil)
+	defer call.Peer.Continues()
+	run := fn
+	if call.Peer.Ordered() {
+		run = func() (take func()) {
+			eventloop.WithTurn(func() { take = fn() })
+			return take
+		}
+	}
+	return in.Runner.RunCallbackFor(in.reporter(rule), kind+" of "+rule.Name, run)
 }
 
 // usable reports whether a hook's response fits the request, and gives it the request's version.

@@ -55,7 +55,7 @@ func (dr *Driver) InFlight() (busy []string) {
 	return busy
 }
 
-// idleTimeout bounds AwaitIdle, because a rule's callback may itself be the caller.
+// idleTimeout bounds AwaitIdle, because a rule's callback may block a scripted request.
 const idleTimeout = 2 * time.Second
 
 // AwaitIdle waits until the scripted members have done everything that needs no time to pass. It
@@ -63,8 +63,10 @@ const idleTimeout = 2 * time.Second
 func (dr *Driver) AwaitIdle() {
 	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
 	defer cancel()
+	blocksRequests := eventloop.HasTurn() // its own request and all others wait for the caller
 	err := dr.Loop.Await(ctx, func() bool {
-		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.requests.busy.Load() == 0 && !dr.Loop.Due(dr.Clock.Now())
+		isBusy := !blocksRequests && dr.requests.busy.Load() > 0
+		return len(dr.ready) == 0 && dr.Groups.Flushed() && !isBusy && !dr.Loop.Due(dr.Clock.Now())
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
 		dr.Journal.NoteTimeLimit("a call continues", idleTimeout, "scripted members are still reacting")

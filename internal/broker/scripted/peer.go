@@ -31,11 +31,16 @@ type peer struct {
 
 func (p *peer) Client() *members.Client         { return &p.s.client }
 func (p *peer) Done() <-chan struct{}           { return p.s.driver.Runner.Done() }
-func (p *peer) Closing() <-chan struct{}        { return nil }
 func (p *peer) ReadAhead() chan transport.Frame { return nil }
-func (p *peer) HoldUntil(<-chan struct{})       { p.s.driver.Loop.Notify() }
-func (p *peer) LongPoll() func()                { return func() {} }
+func (p *peer) Continues()                      {}
 func (p *peer) Ordered() bool                   { return p.turn != nil }
+
+// Waits has no state to record, because Park tells the driver that the request is idle.
+func (p *peer) Waits(_ transport.Reason, until <-chan struct{}) {
+	if until != nil { // the member may have become unreachable
+		p.s.driver.Loop.Notify()
+	}
+}
 
 func (p *peer) Park() func() {
 	if !p.Ordered() || !p.parked.CompareAndSwap(false, true) {

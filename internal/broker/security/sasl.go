@@ -6,7 +6,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
@@ -32,12 +31,18 @@ func (sm *Manager) Authenticate(r *transport.Request, next transport.Handler) (p
 // AuthenticateRaw serves a frame that holds a bare SASL message, after SaslHandshake v0. That
 // format has no error code, so a failure only closes the connection.
 func (sm *Manager) AuthenticateRaw(cn *transport.Conn, frame []byte) error {
-	defer cn.SetAside()() // for the validator, and the delay of a failure
-	result := cn.SASL.Authenticate(frame, time.Now())
+	result := authenticate(cn, frame)
 	if _, err := conclude(cn, result, nil); err != nil || result.Close {
 		return errNoSession
 	}
 	return cn.WriteRaw(result.Reply)
+}
+
+// authenticate passes a message to the connection's session, which may call a user's validator.
+func authenticate(cn *transport.Conn, message []byte) sasl.Result {
+	cn.Waits(transport.ForCallback, nil)
+	defer cn.Continues()
+	return cn.SASL.Authenticate(message, time.Now())
 }
 
 // conclude applies a session's result to its connection and returns the handler's result.
@@ -47,7 +52,7 @@ func conclude(cn *transport.Conn, result sasl.Result, resp protocol.Response) (p
 	case result.Close && result.Code == wire.None:
 		return nil, errNoSession
 	case result.Close:
-		eventloop.SleepUnless(cn.Listener.FailureDelay, cn.Done())
+		cn.Sleep(cn.Listener.FailureDelay)
 		cn.Reject(errNoSession)
 	case cn.SASL.Principal() != "":
 		cn.Authenticated(cn.SASL.Principal())
@@ -94,8 +99,7 @@ func (sm *Manager) saslAuthenticate(r *transport.Request) (protocol.Response, er
 		resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")
 		return resp, nil
 	}
-	defer cn.SetAside()() // for the validator, and the delay of a failure
-	result := cn.SASL.Authenticate(req.SASLAuthBytes, time.Now())
+	result := authenticate(cn, req.SASLAuthBytes)
 	resp.ErrorCode, resp.ErrorMessage = int16(result.Code), &result.Message
 	resp.SASLAuthBytes, resp.SessionLifetimeMillis = result.Reply, result.Lifetime.Milliseconds()
 	return conclude(cn, result, resp)

@@ -1,6 +1,7 @@
 package share
 
 import (
+	"context"
 	"io"
 	"time"
 
@@ -43,8 +44,8 @@ func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
 	}
 	s, code := m.fetchSession(r, req)
 	if code == wire.ShareSessionLimitReached { // the delay keeps clients from retrying in a tight loop
-		defer r.Peer.LongPoll()()
-		return protocol.ErrorResponse(req, code), r.Sleep(min(time.Duration(req.MaxWaitMillis)*time.Millisecond, maxLimitDelay))
+		delay := min(time.Duration(req.MaxWaitMillis)*time.Millisecond, maxLimitDelay)
+		return protocol.ErrorResponse(req, code), r.Sleep(context.Background(), transport.ForRecords, delay)
 	}
 	if s == nil {
 		return protocol.ErrorResponse(req, code), nil

@@ -7,7 +7,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -82,13 +81,9 @@ func (f *fetch) repeat(deadline time.Time, visit visitor, done func() bool) erro
 		case <-s.queue.wake.C: // the visit covers it
 		default:
 		}
-		closing := concurrent.Closed(f.r.Peer.Closing())
 		f.visitQueued(visit)
 		if done() || f.mustRespond() || !time.Now().Before(deadline) {
 			return nil
-		}
-		if closing {
-			return eventloop.ErrClosed
 		}
 		if err := f.wait(deadline); err != nil {
 			return err
@@ -107,7 +102,6 @@ func (f *fetch) wait(deadline time.Time) error {
 	f.s.mu.Unlock()
 	defer f.s.mu.Lock()
 	peer := f.r.Peer
-	defer peer.LongPoll()()
 	timer := time.NewTimer(time.Until(deadline))
 	defer timer.Stop()
 	f.s.queue.wake.Sleep(f.r)
@@ -121,7 +115,6 @@ func (f *fetch) wait(deadline time.Time) error {
 			continue
 		case <-peer.Done():
 			return eventloop.ErrClosed
-		case <-peer.Closing():
 		case <-timer.C:
 		case <-f.s.queue.wake.C:
 		}

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"syscall"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/sockets"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -16,17 +19,45 @@ const (
 	// maxFreedRounds bounds a chain of requests that free each other, such as a write and a fetch. Clients
 	// that keep sending would never let it end.
 	maxFreedRounds = 4
+	// writeCheck is how often AwaitFreed checks whether a write waits for its client. No event reports that.
+	writeCheck = time.Millisecond
+	// writeLimit is the time after which a write is assumed to wait for its client, if its socket cannot
+	// be inspected.
+	writeLimit = 100 * time.Millisecond
 )
 
 type freedConn struct {
 	conn  *Conn
 	rests uint64
+
+	responses int64     // so far, including the one that is being written
+	since     time.Time // when that write was first seen
 }
 
 func (f freedConn) isDone() bool {
 	isFreed, rests := f.conn.isFreed()
 	return !isFreed || (rests != f.rests && f.conn.IsOpen())
 }
+
+// isFreed also returns a number that changes when the connection stops being freed.
+func (c *Conn) isFreed() (isFreed bool, rests uint64) {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.isGone || s.reason == ForCallback:
+		return false, s.rests
+	case s.isClosed:
+		return true, s.rests
+	case !s.isFreed && !s.isReleased():
+		return false, s.rests
+	}
+	// The backlog may end with a part of a request.
+	return s.phase != idle || !c.input.awaitsClient(), s.rests
+}
+
+// MayHaveFreed reports false if AwaitFreed has nothing to wait for. It costs one atomic read.
+func (ns *Servers) MayHaveFreed() bool { return ns.watched.Load() > 0 }
 
 // AwaitFreed waits until each freed request is handled or waits for something else, and each closed
 // connection has ended. It reports whether there were any. It must not be called on the loop.
@@ -38,14 +69,7 @@ func (ns *Servers) AwaitFreed() (waited bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), freedLimit)
 	defer cancel()
 	for round := 0; round < maxFreedRounds && len(freed) > 0; round++ {
-		err := ns.Loop.Await(ctx, func() bool {
-			freed = slices.DeleteFunc(freed, freedConn.isDone)
-			return len(freed) == 0
-		})
-		if errors.Is(err, context.DeadlineExceeded) {
-			ns.giveUpOn(freed)
-		}
-		if err != nil {
+		if ns.awaitRound(ctx, freed) != nil {
 			break
 		}
 		ns.Loop.Do(func() {}) // the end of the turn may respond to other members
@@ -54,15 +78,67 @@ func (ns *Servers) AwaitFreed() (waited bool) {
 	return true
 }
 
+func (ns *Servers) awaitRound(ctx context.Context, freed []freedConn) error {
+	for ctx.Err() == nil {
+		period, cancel := context.WithTimeout(ctx, writeCheck)
+		err := ns.Loop.Await(period, func() bool {
+			freed = slices.DeleteFunc(freed, freedConn.isDone)
+			return len(freed) == 0
+		})
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) {
+			return err
+		}
+		for i := range freed {
+			freed[i].checkWrite()
+		}
+	}
+	ns.giveUpOn(freed)
+	return ctx.Err()
+}
+
+// checkWrite records that the connection waits for its client, if a write is blocked.
+func (f *freedConn) checkWrite() {
+	c := f.conn
+	if phase, _ := c.activity(); phase != writing {
+		return
+	}
+	if responses := c.input.responses.Load(); f.since.IsZero() || responses != f.responses {
+		f.responses, f.since = responses, time.Now()
+	}
+	isFull, isKnown := c.isFull()
+	if !isKnown && time.Since(f.since) >= writeLimit {
+		isFull = true
+		c.server.set.Journal.NoteTimeLimitIn(c.Scope(), "a call continues", writeLimit,
+			fmt.Sprintf("client %q has not read a response of broker %d", display.Bounded(c.ClientID()), c.NodeID()))
+	}
+	c.changeState(func(s *connState) {
+		if isFull && s.phase == writing {
+			s.beginWait(ForClient, nil)
+		}
+	})
+}
+
+// isFull reports whether the client must read before more can be written.
+func (c *Conn) isFull() (isFull, isKnown bool) {
+	switch nc := c.nc.(type) {
+	case *memnet.Conn:
+		return nc.Full(), true
+	case syscall.Conn:
+		return sockets.IsFull(nc)
+	}
+	return false, false
+}
+
 func (ns *Servers) freedConns() (all []freedConn) {
-	if ns.watched.Load() == 0 {
+	if !ns.MayHaveFreed() {
 		return nil
 	}
 	// A removed broker is no longer listed, but Remove has waited for its responses.
 	for _, n := range ns.All() {
 		for _, c := range n.watchedConns() {
 			if isFreed, rests := c.isFreed(); isFreed {
-				all = append(all, freedConn{c, rests})
+				all = append(all, freedConn{conn: c, rests: rests})
 			}
 		}
 	}
@@ -73,7 +149,7 @@ func (n *Server) watchedConns() (all []*Conn) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for c := range n.conns {
-		if c.freed.isWatched.Load() {
+		if c.state.isWatched.Load() {
 			all = append(all, c)
 		}
 	}
@@ -83,8 +159,8 @@ func (n *Server) watchedConns() (all []*Conn) {
 // giveUpOn adds the time limit to the timeline, and keeps later calls from waiting for the same requests.
 func (ns *Servers) giveUpOn(freed []freedConn) {
 	for _, f := range freed {
-		f.conn.changeFreed(func(s *freedState) {
-			s.rest()
+		f.conn.changeState(func(s *connState) {
+			s.endFreed()
 			s.isClosed = false
 		})
 	}

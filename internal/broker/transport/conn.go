@@ -55,7 +55,6 @@ type Conn struct {
 	cost int // the part of the decoding budget that the current request holds
 
 	state   connState
-	freed   freedState
 	delay   currentDelay
 	outcome outcome
 
@@ -68,8 +67,6 @@ type Conn struct {
 	clientIdleTimeout atomic.Int64 // Profile.IdleTimeout, for other goroutines
 
 	closeAfterResponse concurrent.Pointer[string] // if set, the reason to close after the current response
-	closing            chan struct{}              // closed when closeAfterResponse has been set
-	closingOnce        sync.Once
 	closeOnce          sync.Once
 	ctx                context.Context
 	cancel             context.CancelFunc
@@ -81,7 +78,7 @@ type Conn struct {
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, Listener: l, nc: nc, closing: make(chan struct{})}
+	c := &Conn{server: n, Listener: l, nc: nc}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
@@ -91,7 +88,7 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 		n.set.usesTCP.Store(true)
 		faketime.NoteConnection()
 	}
-	c.input.init(nc, n.set.Loop.Notify, &c.freed.isWatched)
+	c.input.init(nc, n.set.Loop.Notify, &c.state.isWatched)
 	c.exposeInput()
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
 	if guard := n.set.Meta.Guard; guard != nil {
@@ -193,7 +190,10 @@ func (c *Conn) loop(frame []byte, err error) error {
 			c.input.undispatched.Add(-int64(4 + len(frame)))
 			continue
 		}
-		c.state.Store(stateHandling)
+		c.beginRequest() // first, so that a stop either waits for the request or prevents it
+		if c.closeIfStopping() {
+			return eventloop.ErrClosed
+		}
 		c.passVirtualTime()
 		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix
 		err := c.server.set.hooks.Serve(c, frame)
@@ -205,24 +205,19 @@ func (c *Conn) loop(frame []byte, err error) error {
 			return err
 		}
 		if c.rejected != nil {
-			c.Waits()
 			c.awaitSent()
 			return c.rejected
 		}
-		c.state.Store(stateIdle)
-		if why := concurrent.Load(&c.closeAfterResponse); why != nil {
-			c.Close(*why)
+		if c.closeIfStopping() {
 			return eventloop.ErrClosed
 		}
-		c.noteResponded()
-		c.server.set.Loop.Notify()
+		c.endRequest()
 		c.touch()
 		if c.mute > 0 {
-			c.Waits()
 			wait := c.mute
 			c.mute = 0
 			c.delay.set(Delay{Kind: ByQuota, Key: c.header.Key, Limit: wait})
-			if !eventloop.SleepUnless(wait, c.done) {
+			if !c.Sleep(wait) {
 				return eventloop.ErrClosed
 			}
 			c.delay.set(Delay{})
@@ -320,3 +315,6 @@ func (c *Conn) ClientID() string {
 }
 
 func (c *Conn) IsOpen() bool { return !concurrent.Closed(c.done) }
+
+// Done implements Peer.
+func (c *Conn) Done() <-chan struct{} { return c.done }

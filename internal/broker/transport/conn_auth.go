@@ -113,6 +113,7 @@ func (c *Conn) frameError(bad *wire.FrameError) error {
 
 // WriteRaw writes a frame without a response header.
 func (c *Conn) WriteRaw(payload []byte) error {
+	c.beginResponse()
 	frame := append(binary.BigEndian.AppendUint32(nil, uint32(len(payload))), payload...)
 	if c.sendQueue != nil || c.server.link.slow() {
 		return c.enqueue(noTurn, frame)

@@ -3,9 +3,11 @@ package transport
 import (
 	"context"
 	"log/slog"
+	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 // slowLatency is the latency from which the round trips of a reconnect take about a second.
@@ -39,7 +41,7 @@ func (c *Conn) close(why string, byClient bool) {
 			c.cutOff.Store(true)
 		}
 		concurrent.Store(&c.reason, &why)
-		c.changeFreed(func(s *freedState) { s.isClosed = true })
+		c.changeState(func(s *connState) { s.isClosed = true })
 		c.cancel()
 		c.nc.Close()
 		if c.server.set.Log.Enabled(context.Background(), slog.LevelDebug) {
@@ -60,3 +62,15 @@ func (c *Conn) ClosedAt() time.Time {
 // WasCutOff reports whether the broker has closed the connection, or may have made the client close
 // it by a blocked request or a slow network.
 func (c *Conn) WasCutOff() bool { return c.cutOff.Load() }
+
+// ClosedByPeer reports whether the client has closed the connection and all of its data has been
+// read.
+func (c *Conn) ClosedByPeer() bool {
+	switch nc := c.nc.(type) {
+	case *memnet.Conn:
+		return nc.Ended()
+	case syscall.Conn:
+		return endOfInput(nc)
+	}
+	return false
+}

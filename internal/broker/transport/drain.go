@@ -160,7 +160,7 @@ func (d *Drain) flushAgain() {
 
 // HasUnprocessed reports whether the broker has yet to process a request that the client has written.
 // It is false while progress depends on the test or on other members of a group.
-func (c *Conn) HasUnprocessed() bool { return c.IsOpen() && !c.input.drained() }
+func (c *Conn) HasUnprocessed() bool { return c.IsOpen() && !c.isHeld() && !c.input.drained() }
 
 func (dc drainingConn) mayHaveMore() bool {
 	return dc.flushesLeft > 0 && dc.conn.IsOpen() && dc.conn.input.produces.Load() != dc.produces
@@ -168,6 +168,6 @@ func (dc drainingConn) mayHaveMore() bool {
 
 func (dc drainingConn) caughtUp() bool {
 	in := &dc.conn.input
-	return !dc.conn.IsOpen() || in.drained() ||
+	return !dc.conn.HasUnprocessed() ||
 		in.bytes.Load()-dc.bytes > maxDrainBytes || in.responses.Load()-dc.responses > maxDrainResponses
 }

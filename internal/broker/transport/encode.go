@@ -23,6 +23,7 @@ const maxPooledBytes = 64 << 10
 
 // write sends a response.
 func (c *Conn) write(a protocol.Response) error {
+	c.beginResponse()
 	if c.sendQueue != nil || c.server.link.slow() {
 		return c.send(a)
 	}
@@ -37,7 +38,6 @@ func (c *Conn) write(a protocol.Response) error {
 		buf := bufferPool.Get().(*[]byte)
 		var err error
 		if *buf, err = c.encode((*buf)[:0], a); err == nil {
-			c.noteWrite(len(*buf))
 			err = c.writeFrame(c.currentTurn(), c.out, *buf)
 		}
 		if cap(*buf) <= maxPooledBytes {
@@ -76,7 +76,6 @@ func (c *Conn) writeParts(parts net.Buffers) error {
 	for _, part := range parts {
 		size += len(part)
 	}
-	c.noteWrite(size)
 	rest, err := c.awaitTurn(c.currentTurn(), c.out, parts[0])
 	if err != nil {
 		return err
@@ -102,7 +101,6 @@ func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
 	}
 	c.mute = r.Throttle
 	c.input.end(resp != nil)
-	c.noteHandled()
 	err = c.write(resp)
 	if _, failed := err.(encodeError); failed { // as in Kafka, only this request fails
 		c.server.set.Log.Warn("request failed with UNKNOWN_SERVER_ERROR", "api", r.Key.String(), "client", r.ClientID, "reason", err.Error())

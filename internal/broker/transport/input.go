@@ -5,7 +5,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
@@ -30,8 +29,7 @@ type input struct {
 	buffered  bool // bytes were read that may hold an unprocessed request
 	isReading bool // a read has begun, and has consumed nothing yet
 	handling  bool
-	key       wire.Key        // of the current request, if handling
-	heldBy    <-chan struct{} // closed when the latest hold, pause or delay ends
+	key       wire.Key // of the current request, if handling
 }
 
 // source is the platform's part of an input.
@@ -112,37 +110,14 @@ func (in *input) end(responds bool) {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.handling, in.heldBy = false, nil
-}
-
-// holdUntil records that the test blocks the current request until released is closed.
-func (in *input) holdUntil(released <-chan struct{}) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.heldBy = released
-}
-
-// blocked reports whether the current request waits for heldBy. It requires in.mu.
-func (in *input) blocked() bool { return in.heldBy != nil && !concurrent.Closed(in.heldBy) }
-
-// blockedBy returns the channel that the current request waits for, or nil.
-func (in *input) blockedBy() <-chan struct{} {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	if !in.blocked() {
-		return nil
-	}
-	return in.heldBy
+	in.handling = false
 }
 
 // drained reports whether every request written so far has begun and every Produce has finished.
-// It also reports true while progress depends on the test or on other members of a group.
+// It also reports true while progress depends on other members of a group.
 func (in *input) drained() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.blocked() {
-		return true
-	}
 	if in.handling {
 		switch in.key {
 		case wire.Produce:

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -79,8 +80,9 @@ func (c *Conn) received(n int) error {
 	if perSecond <= 0 {
 		return nil
 	}
-	if c.state.Load() == stateIdle { // otherwise this read is ahead of the current request
-		c.Waits()
+	if phase, _ := c.activity(); phase == idle { // otherwise this read is ahead of the current request
+		c.Waits(ForTimer, nil)
+		defer c.Continues()
 	}
 	if !eventloop.SleepUnless(c.server.link.in.take(time.Now(), n, perSecond), c.done) {
 		return net.ErrClosed
@@ -141,8 +143,9 @@ func (c *Conn) enqueue(t turn, b []byte) error {
 		c.sendQueue = u
 	}
 	u := c.sendQueue
+	c.changeState(func(s *connState) { s.delayed++ })
 	for !u.put(delayedResponse{b: b, at: time.Now().Add(c.Latency()), turn: t}) {
-		c.Waits()
+		c.Waits(ForClient, nil)
 		select {
 		case <-u.room:
 		case <-c.done:
@@ -200,6 +203,10 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 				return
 			}
 			u.written(d)
+			c.changeState(func(s *connState) { s.delayed-- })
+			if concurrent.Load(&c.closeAfterResponse) != nil {
+				c.server.set.Loop.Notify()
+			}
 		}
 	}
 }
@@ -207,6 +214,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 // awaitSent waits until the send queue is empty or the connection is closed.
 func (c *Conn) awaitSent() {
 	for u := c.sendQueue; u != nil && !u.empty(); {
+		c.Waits(ForClient, nil)
 		select {
 		case <-u.room:
 		case <-c.done:

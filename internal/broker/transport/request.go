@@ -92,16 +92,15 @@ func OnlyIf[T any](enabled func(T) bool, route func(T, *Request) (protocol.Respo
 type Peer interface {
 	// Done is closed when the broker closes the connection.
 	Done() <-chan struct{}
-	// Closing is closed when a controlled shutdown has moved the leaders. A long poll then responds
-	// if it has a reason to, and otherwise fails.
-	Closing() <-chan struct{}
 	// ReadAhead delivers the next frame or the end of the connection. The receiver must send the
 	// value back into the channel.
 	ReadAhead() chan Frame
-	// LongPoll marks the request as idle until the returned function is called.
-	LongPoll() (end func())
-	// HoldUntil records that the request cannot proceed until released is closed.
-	HoldUntil(released <-chan struct{})
+	// Waits records that the request cannot proceed. Every wait of a request begins with it, so that no
+	// control and no stop of a broker waits in vain. The wait ends with Wake, with Continues, or when
+	// until is closed. until may be nil.
+	Waits(reason Reason, until <-chan struct{})
+	// Continues records that the request's goroutine no longer waits.
+	Continues()
 
 	// Ordered reports whether the request takes turns with others so that runs are repeatable.
 	// If it does not, Park does nothing.

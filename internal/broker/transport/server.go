@@ -235,7 +235,7 @@ func (n *Server) Addr() (host string, port int32) {
 // forget removes a closed connection.
 func (n *Server) forget(c *Conn) {
 	n.set.Journal.CloseLog(c.Requests)
-	c.changeFreed(func(s *freedState) { s.isGone = true })
+	c.changeState(func(s *connState) { s.isGone = true })
 	n.mu.Lock()
 	delete(n.conns, c)
 	n.mu.Unlock()

@@ -62,7 +62,7 @@ type Servers struct {
 	release   *release.Release
 	decoding  *budget
 	givenUp   givenUp
-	watched   atomic.Int64 // see freedState
+	watched   atomic.Int64 // see connState
 	connIDs   atomic.Uint64
 	turns     atomic.Int64 // see sleepAlone
 	usesTCP   atomic.Bool  // a listener or a connection has been a socket of the operating system

@@ -1,9 +1,12 @@
 package transport
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -12,65 +15,71 @@ import (
 // responses.
 const drainTimeout = time.Second
 
-// Shutdown is a broker's controlled shutdown. As on Kafka, a waiting request that the move of the
-// leaders and coordinators ends receives its response before the connection closes.
+// Shutdown is a broker's controlled shutdown. As on Kafka, a request that is ready, or that the move
+// of the leaders and coordinators ends, receives its response before the connection closes.
 type Shutdown struct {
-	responding []*Conn
-	blocked    map[*Conn]<-chan struct{}
+	server *Server
+	conns  []stoppingConn
 }
 
-// BeginShutdown notes the requests that are waiting. Call it before the leaders move. inGroups are
-// the connections that wait for a group coordinator.
-func (n *Server) BeginShutdown(inGroups []*Conn) *Shutdown {
-	s := &Shutdown{responding: inGroups, blocked: map[*Conn]<-chan struct{}{}}
+type stoppingConn struct {
+	*Conn
+	wasWaiting bool // before the leaders moved, for anything but a callback
+}
+
+// BeginShutdown notes the broker's connections. Call it before the leaders move.
+func (n *Server) BeginShutdown() *Shutdown {
+	s := &Shutdown{server: n}
 	for _, c := range n.Connections() {
-		if c.state.Load() == stateWaiting {
-			s.responding = append(s.responding, c)
-		} else if released := c.input.blockedBy(); released != nil {
-			s.blocked[c] = released
-		}
+		_, reason := c.activity()
+		s.conns = append(s.conns, stoppingConn{c, reason != notWaiting && reason != ForCallback})
 	}
 	return s
 }
 
-// Respond closes the connection of each request that no longer waits, once its response is written.
-// It waits up to drainTimeout for that. Call it after the leaders have moved.
+// Respond keeps the connections from beginning another request, and waits up to drainTimeout until
+// they have written the responses that they can. Call it after the leaders have moved.
 func (s *Shutdown) Respond(why string) {
-	conns := s.responding
-	for c, released := range s.blocked {
-		if concurrent.Closed(released) {
-			conns = append(conns, c)
-		}
-	}
-	for _, c := range conns {
+	for _, c := range s.conns {
 		concurrent.Store(&c.closeAfterResponse, &why)
-		c.closingOnce.Do(func() { close(c.closing) })
-		if c.state.Load() == stateIdle {
-			c.Close(why)
-		}
 	}
-	late := time.NewTimer(drainTimeout)
-	defer late.Stop()
-	for _, c := range conns {
-		select {
-		case <-c.done:
-		case <-late.C:
-			noteUndelivered(conns)
-			return
+	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
+	// sync.Once. Only the hooks of the requests that the stop ends are then waited for.
+	isFromHook := eventloop.InCallback()
+	isDone := func(c stoppingConn) bool { return !c.owesResponse(!isFromHook || c.wasWaiting) }
+	ns := s.server.set
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	err := ns.Loop.Await(ctx, func() bool {
+		for len(s.conns) > 0 && isDone(s.conns[0]) {
+			s.conns = s.conns[1:]
 		}
-	}
-}
-
-// noteUndelivered adds a timeline row for the first connection that is still open, if any.
-func noteUndelivered(conns []*Conn) {
-	for _, c := range conns {
-		if !concurrent.Closed(c.done) {
-			c.server.set.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d stops", c.NodeID()), drainTimeout,
-				fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
-			return
-		}
+		return len(s.conns) == 0
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		c := s.conns[0]
+		ns.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d stops", c.NodeID()), drainTimeout,
+			fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
 	}
 }
 
-// Closing implements Peer.
-func (c *Conn) Closing() <-chan struct{} { return c.closing }
+// owesResponse reports whether a response is on its way. withHooks includes a request in a callback.
+func (c *Conn) owesResponse(withHooks bool) bool {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	reason := s.waitsFor()
+	isAdvancing := reason == notWaiting || (reason == ForCallback && withHooks)
+	return c.IsOpen() && (s.delayed > 0 || s.phase == writing || (s.phase == handling && isAdvancing))
+}
+
+// closeIfStopping closes the connection of a stopping broker, once its delayed responses are written.
+// It reports whether it has done so.
+func (c *Conn) closeIfStopping() bool {
+	why := concurrent.Load(&c.closeAfterResponse)
+	if why != nil {
+		c.awaitSent()
+		c.Close(*why)
+	}
+	return why != nil
+}

@@ -2,68 +2,186 @@ package transport
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
-	"syscall"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
-// connState is what a connection is doing. Waits for a quiescent cluster read it.
-type connState struct{ atomic.Int32 }
+// This file has the state of a connection. Controls (await_freed.go), a broker's stop (shutdown.go) and
+// the waits for an idle cluster all read it.
+
+// A phase is the progress of a connection's current request.
+type phase uint8
 
 const (
-	stateIdle     int32 = iota
-	stateHandling       // handling a request
-	stateWaiting        // in a long poll: a fetch with nothing to return yet
+	idle phase = iota // there is no request
+	handling
+	writing // the request has taken effect
 )
 
-// LongPoll marks the request as idle until the returned function is called.
-func (c *Conn) LongPoll() func() {
-	c.state.Store(stateWaiting)
-	c.server.set.Loop.Notify()
-	return func() { c.state.Store(stateHandling) }
+// A Reason is what a request waits for.
+type Reason uint8
+
+// The reasons.
+const (
+	notWaiting  Reason = iota
+	ForRecords         // a long poll
+	ForMembers         // of its group
+	ForLockstep        // the test has not admitted the member
+	ForReplicas
+	ForTimer
+	ForTest     // a hold or a pause
+	ForCallback // a user's function, which may block or call a control
+	ForClient   // to read its responses
+)
+
+// connState is what a connection is doing.
+//
+// A request is freed from the end of its wait until its response is written or it waits again. So are
+// the requests that its client had written behind it. A closed connection counts as freed until its
+// goroutine has ended.
+type connState struct {
+	isWatched atomic.Bool // it is freed, or may be freed by until; Servers.watched counts it
+
+	mu      sync.Mutex
+	phase   phase
+	reason  Reason
+	until   <-chan struct{} // if not nil, closing it ends the wait
+	delayed int             // responses in the send queue
+
+	isFreed  bool
+	wasHeld  bool // until has freed it
+	isClosed bool
+	isGone   bool   // its goroutine has ended
+	rests    uint64 // how often it has begun to wait, or has stopped being freed
+	// backlogEnd is the number of bytes that had arrived when the first freed request was handled, or 0.
+	backlogEnd int64
 }
 
-// Done implements Peer.
-func (c *Conn) Done() <-chan struct{} { return c.done }
+func (c *Conn) changeState(change func(*connState)) {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(s)
+	isWatched := !s.isGone && (s.until != nil || s.isFreed || s.isClosed)
+	if isWatched == s.isWatched.Load() {
+		return
+	}
+	s.isWatched.Store(isWatched)
+	if isWatched {
+		c.server.set.watched.Add(1)
+	} else {
+		c.server.set.watched.Add(-1)
+	}
+}
 
-// HoldUntil implements Peer.
-func (c *Conn) HoldUntil(released <-chan struct{}) {
-	c.input.holdUntil(released)
-	c.changeFreed(func(s *freedState) {
-		if !concurrent.Closed(released) {
-			s.rest()
+// activity returns the connection's phase and what it waits for.
+func (c *Conn) activity() (phase, Reason) {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.phase, s.waitsFor()
+}
+
+// waitsFor does not depend on whether the request's goroutine has noticed the end of its wait.
+func (s *connState) waitsFor() Reason {
+	if s.isReleased() {
+		return notWaiting
+	}
+	return s.reason
+}
+
+func (s *connState) isReleased() bool { return s.until != nil && concurrent.Closed(s.until) }
+
+func (s *connState) endFreed() {
+	s.isFreed, s.wasHeld, s.backlogEnd = false, false, 0
+	s.rests++
+}
+
+func (s *connState) beginWait(reason Reason, until <-chan struct{}) {
+	s.reason, s.until = reason, until
+	switch {
+	case s.isReleased():
+	case reason == ForCallback: // it normally returns at once, so later controls still wait for the request
+		s.rests++
+	default:
+		s.endFreed()
+	}
+}
+
+func (s *connState) endWait() {
+	if s.isReleased() {
+		s.isFreed, s.wasHeld = true, true
+	}
+	s.reason, s.until = notWaiting, nil
+}
+
+// Waits implements Peer.
+func (c *Conn) Waits(reason Reason, until <-chan struct{}) {
+	c.changeState(func(s *connState) { s.beginWait(reason, until) })
+	// The loop itself begins these waits, and checks its conditions after the turn anyway.
+	if reason != ForMembers && reason != ForLockstep {
+		c.server.set.Loop.Notify()
+	}
+}
+
+// Continues implements Peer.
+func (c *Conn) Continues() { c.changeState((*connState).endWait) }
+
+// Wake implements Peer.
+func (c *Conn) Wake() {
+	c.changeState(func(s *connState) {
+		s.endWait()
+		s.isFreed = true
+	})
+}
+
+func (c *Conn) beginRequest() { c.changeState(func(s *connState) { s.phase = handling }) }
+
+// beginResponse is called before a response is written, after which the client may send more.
+func (c *Conn) beginResponse() {
+	c.changeState(func(s *connState) {
+		s.phase = writing
+		switch {
+		case !s.isFreed || s.backlogEnd > 0:
+		case s.wasHeld:
+			s.backlogEnd = c.input.arrived()
+		default: // every fetch that gets records comes here, so it makes no system call
+			s.backlogEnd = c.input.bytes.Load()
 		}
-		s.heldBy = released
+	})
+}
+
+// endRequest makes the connection idle. It stays freed if the client had written more.
+func (c *Conn) endRequest() {
+	c.changeState(func(s *connState) {
+		s.phase = idle
+		s.endWait()
+		read := c.input.bytes.Load()
+		hasBacklog := read < s.backlogEnd || (read == s.backlogEnd && c.input.undispatched.Load() > 0)
+		if s.isFreed && !hasBacklog {
+			s.endFreed()
+		}
 	})
 	c.server.set.Loop.Notify()
 }
 
-// Ordered implements Peer. Connections run concurrently.
-func (*Conn) Ordered() bool { return false }
+// isHeld reports whether the request waits for a hold, a pause, a timer or its replicas.
+func (c *Conn) isHeld() bool {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.until != nil && !s.isReleased()
+}
 
-// Park implements Peer.
-func (*Conn) Park() func() { return func() {} }
-
-// InFlight describes the requests that are being handled, except long polls.
+// InFlight describes the requests that have no response yet. It omits long polls and the joins that
+// lockstep keeps out, which an idle cluster has too.
 func (ns *Servers) InFlight() (busy []string) {
 	for _, cn := range ns.Connections() {
-		if cn.state.Load() == stateHandling {
+		if phase, reason := cn.activity(); phase != idle && reason != ForRecords && reason != ForLockstep {
 			busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.Requests.Last(), cn.ClientID(), cn.NodeID()))
 		}
 	}
 	return busy
-}
-
-// ClosedByPeer reports whether the client has closed the connection and all of its data has been
-// read.
-func (c *Conn) ClosedByPeer() bool {
-	switch nc := c.nc.(type) {
-	case *memnet.Conn:
-		return nc.Ended()
-	case syscall.Conn:
-		return endOfInput(nc)
-	}
-	return false
 }

@@ -72,7 +72,8 @@ func (c *recordConn) Read(b []byte) (int, error) {
 // handshake completes TLS and returns the principal that it establishes.
 func (c *Conn) handshake() (principal string, err error) {
 	stream := c.tls // an aborted callback can outlive releaseBuffers
-	defer c.SetAside()()
+	c.Waits(ForCallback, nil)
+	defer c.Continues()
 	if !c.server.set.Runner.RunCallback("a function of the TLS configuration", func() func() {
 		result := stream.Handshake()
 		return func() { err = result }

@@ -19,33 +19,35 @@ const (
 	DropRequest OnDisconnect = false
 )
 
-// Sleep waits for d of real time.
-func (r *Request) Sleep(d time.Duration) error { return r.SleepWhile(context.Background(), d) }
+// Ordered implements Peer. Connections run concurrently.
+func (*Conn) Ordered() bool { return false }
 
-// SleepWhile is like Sleep, but returns nil early when ctx ends.
-func (r *Request) SleepWhile(ctx context.Context, d time.Duration) error {
+// Park implements Peer.
+func (*Conn) Park() func() { return func() {} }
+
+// Sleep waits for d of real time, and returns false if the connection closes first. It does not read
+// from the connection meanwhile.
+func (c *Conn) Sleep(d time.Duration) bool {
+	c.Waits(ForTimer, nil)
+	defer c.Continues()
+	return eventloop.SleepUnless(d, c.done)
+}
+
+// Sleep waits for d of real time. It returns nil early when ctx ends.
+func (r *Request) Sleep(ctx context.Context, reason Reason, d time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
 	defer r.Peer.Park()()
-	return r.WaitFor(ctx.Done(), KeepRequest)
+	return r.WaitFor(reason, ctx.Done(), KeepRequest)
 }
 
 // WaitFor blocks the request until ready is closed. It returns an error if the connection ends.
-func (r *Request) WaitFor(ready <-chan struct{}, o OnDisconnect) error {
-	return r.waitFor(ready, nil, o)
-}
-
-// WaitForTest is WaitFor for a pause or hold. It also ends when the broker begins to shut down,
-// which must not wait for a response that the test withholds.
-func (r *Request) WaitForTest(released <-chan struct{}, o OnDisconnect) error {
-	return r.waitFor(released, r.Peer.Closing(), o)
-}
-
-func (r *Request) waitFor(ready, closing <-chan struct{}, o OnDisconnect) error {
+func (r *Request) WaitFor(reason Reason, ready <-chan struct{}, o OnDisconnect) error {
 	if concurrent.Closed(ready) {
 		return nil
 	}
-	r.Peer.HoldUntil(ready)
+	r.Peer.Waits(reason, ready)
+	defer r.Peer.Continues()
 	var ahead chan Frame
 	if o == DropRequest {
 		ahead = r.Peer.ReadAhead()
@@ -57,11 +59,6 @@ func (r *Request) waitFor(ready, closing <-chan struct{}, o OnDisconnect) error 
 		case <-ready:
 			return nil
 		case <-r.Peer.Done():
-			return eventloop.ErrClosed
-		case <-closing:
-			if concurrent.Closed(ready) { // the test released it before the shutdown
-				return nil
-			}
 			return eventloop.ErrClosed
 		case f := <-ahead:
 			ahead <- f // put it back for Conn.next

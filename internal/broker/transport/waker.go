@@ -35,7 +35,7 @@ func (w *Waker) Sleep(r *Request) {
 	switch {
 	case w.sleeper == nil:
 	case len(w.C) == 0:
-		w.sleeper.Waits()
+		w.sleeper.Waits(ForRecords, nil)
 	default:
 		w.sleeper.Wake()
 	}
@@ -43,6 +43,7 @@ func (w *Waker) Sleep(r *Request) {
 
 // End is called when the request no longer waits.
 func (w *Waker) End(r *Request) {
+	defer r.Peer.Continues()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.sleeper == r.Conn() {

@@ -130,6 +130,9 @@ func (r *Runner) Drained(ctx context.Context) error {
 // Run runs a wait that blocks by its own means until ctx ends. It shows the wait to lockstep, and
 // reports its end to a search.
 func (r *Runner) Run(ctx context.Context, wait func() error) error {
+	if b := r.embedded(); b != nil {
+		b.CatchUp()
+	}
 	defer r.running.begin(ctx)()
 	err := wait()
 	expired := err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)

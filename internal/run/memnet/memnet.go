@@ -165,6 +165,13 @@ func (c *Conn) PeerClosed() bool {
 // Readable reports whether unread bytes are queued.
 func (c *Conn) Readable() bool { return c.Unread() > 0 }
 
+// Full reports whether a write would block until the peer reads.
+func (c *Conn) Full() bool {
+	c.out.mu.Lock()
+	defer c.out.mu.Unlock()
+	return len(c.out.buf)-c.out.at >= PipeBuffer
+}
+
 // Unread returns the number of queued bytes.
 func (c *Conn) Unread() int {
 	c.in.mu.Lock()

@@ -25,6 +25,10 @@ func HungUp(c syscall.Conn) bool {
 // HasUnread reports whether a connection has received data that has not been read.
 func HasUnread(c syscall.Conn) bool { return inspect(c, hasUnread) }
 
+// IsFull reports whether the peer of a connection must read before much more can be written. Only Unix
+// systems report that.
+func IsFull(c syscall.Conn) (full, isKnown bool) { return inspect(c, isFull), reportsFull }
+
 func inspect(c syscall.Conn, check func(fd handle) bool) (result bool) {
 	if raw, err := c.SyscallConn(); err == nil {
 		_ = raw.Control(func(fd uintptr) { result = check(handle(fd)) }) // fails only on a closed socket

@@ -9,3 +9,7 @@ type handle = int
 func poll(handle) (ready, hungUp bool) { return false, false }
 
 func hasUnread(handle) bool { return false }
+
+const reportsFull = false
+
+func isFull(handle) bool { return false }

@@ -30,3 +30,10 @@ func hasUnread(fd handle) bool {
 	n, _, _ := unix.Recvfrom(fd, b[:], unix.MSG_PEEK)
 	return n > 0
 }
+
+const reportsFull = true
+
+func isFull(fd handle) bool {
+	ready, err := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}, 0)
+	return ready == 0 && err == nil
+}

@@ -39,3 +39,8 @@ func hasUnread(fd handle) bool {
 	_, _, _ = ioctlSocket.Call(uintptr(fd), fionRead, uintptr(unsafe.Pointer(&n))) // a failure leaves n at 0
 	return n > 0
 }
+
+// WSAPoll does not describe an overlapped write, which is what Go uses.
+const reportsFull = false
+
+func isFull(handle) bool { return false }
