@@ -178,13 +178,13 @@ func (m *MemberHandle) Evict() error {
 // Fence makes the member's next request fail as if another process had replaced it. Waits for the
 // group's members or assignment return only after that request, unless the member is paused. Under
 // KIP-848 a dynamic member stays in the group and rejoins, so wait for the group's full size. Its
-// commits get UNKNOWN_MEMBER_ID until then.
+// commits get UNKNOWN_MEMBER_ID until the coordinator accepts a heartbeat, with or without a join.
 //
 // A static member gets FENCED_INSTANCE_ID and keeps its place:
 //   - In a classic group, only that one request fails. franz-go and sarama join again, and the waits
 //     allow half of [WaitLimit] for that. Java and librdkafka report a fatal error.
 //   - Under KIP-848 it cannot rejoin, because its instance ID is still taken. Restart its client, or
-//     evict it. librdkafka only repeats its heartbeat, which succeeds.
+//     evict it. librdkafka only repeats its heartbeat, which succeeds and ends the fence.
 //
 // docs/faults.md shows how to replace a static member with a second client instead.
 func (m *MemberHandle) Fence() error {

@@ -139,6 +139,31 @@ func TestFenceRejectsCommitsAfterTheFailedHeartbeat(t *testing.T) {
 	}, orders)
 }
 
+// franz-go repeats a heartbeat whose response is lost, so it never learns of the fence.
+func TestAcceptedHeartbeatEndsAFence(t *testing.T) {
+	for name, opts := range map[string][]kgo.Opt{"dynamic": memberOf("g", kip848), "static": static("a", kip848)} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := k.Group("g")
+				k.Topic("orders").Produce(fk.V("a"))
+				cl := connect(t, k, "a", opts...)
+				record := cl.PollFetches(t.Context()).Records()[0]
+
+				lost := k.On(fk.ConsumerGroupHeartbeat).Times(1).LoseReply()
+				g.Member("a").Fence()
+				lost.AwaitCount(t, 1)
+				g.AwaitStable(t, 1)
+				time.Sleep(10 * time.Second)
+				require.Equal(t, 1, countEvents(g, groups.EventFenced))
+				require.Zero(t, countEvents(g, groups.EventRejoined))
+				require.NoError(t, cl.CommitRecords(t.Context(), record))
+				g.RequireCommitted(t, "orders", 0, 1)
+				g.RequireSafeCommits(t)
+			}, orders)
+		})
+	}
+}
+
 func TestDefaultLimitSufficesForANewPartition(t *testing.T) {
 	for _, phase := range []time.Duration{10 * time.Millisecond, time.Second, 4900 * time.Millisecond} {
 		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

@@ -29,7 +29,8 @@ type Controls struct {
 	Holds  []string // the held steps, each listed once for each of its holds
 	Expect Expectation
 	Fenced map[string]bool // the members whose next request fails
-	// Rejoining has the members of a consumer group whose fence has failed a heartbeat, until they rejoin.
+	// Rejoining has the members of a consumer group whose fence has failed a heartbeat, until the
+	// coordinator accepts another.
 	Rejoining map[string]bool
 	Lockstep  bool
 	// LeaveTogether defers the leaves of a stopping process.

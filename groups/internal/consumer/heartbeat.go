@@ -170,17 +170,16 @@ func (co *Coordinator) process(r *request, req *kmsg.ConsumerGroupHeartbeatReque
 	var a attributes
 	if m != nil {
 		if !r.replaces && g.controls.TakeFence(g.id, m.id) {
-			g.controls.AwaitRejoin(g.id, m.id)
+			g.controls.KeepFenced(g.id, m.id)
 			return m.rejectFenced()
-		}
-		if r.joins {
-			g.controls.NoteRejoin(g.id, m.id)
 		}
 		// The previous epoch is accepted as the retry of a lost response, if the member owns no more
 		// than it was given.
 		if !r.joins && !m.AcceptsEpoch(req.MemberEpoch, r.listsOwned, r.owned) {
 			return membership.FencedEpoch("consumer", req.MemberEpoch, m.Epoch)
 		}
+		// A client may continue without a join, for example if it has missed the fence's response.
+		g.controls.EndFence(g.id, m.id)
 		a, r.before = m.attributes, m.Assignment
 	}
 	a.merge(r.client, req)

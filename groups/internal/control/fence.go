@@ -15,7 +15,7 @@ func (e *Enforcer) Fence(group, member string) {
 	})
 }
 
-// TakeFence ends a member's fence and reports whether it had one. The caller then rejects the request.
+// TakeFence undoes Fence, and reports whether the member was fenced. The caller then rejects the request.
 func (e *Enforcer) TakeFence(group, member string) bool {
 	if !groupcontrol.Of(e.store, group).Fenced[member] {
 		return false
@@ -24,8 +24,8 @@ func (e *Enforcer) TakeFence(group, member string) bool {
 	return true
 }
 
-// AwaitRejoin keeps a member fenced for IsFenced, after its fence has failed a heartbeat.
-func (e *Enforcer) AwaitRejoin(group, member string) {
+// KeepFenced keeps a member fenced for IsFenced, after its fence has failed a heartbeat.
+func (e *Enforcer) KeepFenced(group, member string) {
 	groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) {
 		if c.Rejoining == nil {
 			c.Rejoining = map[string]bool{}
@@ -34,14 +34,14 @@ func (e *Enforcer) AwaitRejoin(group, member string) {
 	})
 }
 
-// IsFenced reports whether a member has been fenced and has not rejoined since.
+// IsFenced reports whether a member has been fenced, and no heartbeat has been accepted since.
 func (e *Enforcer) IsFenced(group, member string) bool {
 	c := groupcontrol.Of(e.store, group)
 	return c.Fenced[member] || c.Rejoining[member]
 }
 
-// NoteRejoin undoes AwaitRejoin.
-func (e *Enforcer) NoteRejoin(group, member string) {
+// EndFence undoes KeepFenced, when the coordinator accepts a heartbeat or removes the member.
+func (e *Enforcer) EndFence(group, member string) {
 	if groupcontrol.Of(e.store, group).Rejoining[member] {
 		groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) { delete(c.Rejoining, member) })
 	}
@@ -51,7 +51,7 @@ func (e *Enforcer) NoteRejoin(group, member string) {
 func (e *Enforcer) DropStaleFences(events []model.Event) {
 	drop := func(group, member string) {
 		e.TakeFence(group, member)
-		e.NoteRejoin(group, member)
+		e.EndFence(group, member)
 	}
 	for i := range events {
 		switch ev := &events[i]; ev.Kind {
