@@ -101,6 +101,69 @@ func TestAwaitStableEndsWhenARestartedEagerLeaderFetches(t *testing.T) {
 	}, sixOrders, fk.Topic("refunds", 2))
 }
 
+// A held fetch shows as much as one that the broker handles.
+func TestAwaitStableEndsWhenTheFetchOfARestartedLeaderIsHeld(t *testing.T) {
+	for name, protocol := range map[string]kgo.Opt{"eager": kgo.Balancers(kgo.StickyBalancer()), "cooperative": cooperative} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := k.Group("g")
+				a := poll(k, "a", static("a", protocol)...)
+				g.AwaitStable(t, 1)
+				poll(k, "b", append(static("b", protocol), kgo.ConsumeTopics("refunds"))...)
+				g.AwaitStable(t, 2)
+				a.Stop()
+				hold := k.On(fk.Fetch).From("a").Hold()
+				defer hold.Release()
+				a.Restart()
+				require.Less(t, timeOf(func() { g.AwaitStable(t, 2) }), time.Second)
+				requireLastsAfterWait(t, k, 2)
+			}, sixOrders, fk.Topic("refunds", 2))
+		})
+	}
+}
+
+// The leader does not fetch, while the test holds the fetches of other clients.
+func TestHeldFetchOfAnotherClientSaysNothingAboutARestartedLeader(t *testing.T) {
+	for name, c := range map[string]struct{ client, topic string }{
+		"with its partitions": {"other", "orders"},
+		"with its client ID":  {"a", "refunds"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g, sticky := k.Group("g"), kgo.Balancers(kgo.StickyBalancer())
+				first := connect(t, k, "a", static("a", sticky)...)
+				g.AwaitStable(t, 1)
+				connect(t, k, "b", append(static("b", sticky), kgo.ConsumeTopics("refunds"))...)
+				g.AwaitStable(t, 2)
+				first.Close()
+				lookup, fetch := k.On(fk.ListOffsets).Topic("orders").From("a").Hold(), k.On(fk.Fetch).From(c.client).Hold()
+				defer lookup.Release()
+				defer fetch.Release()
+				connect(t, k, "a", static("a", sticky)...)
+				lookup.Await(t)
+				connect(t, k, c.client, kgo.ConsumeTopics(c.topic))
+				fetch.Await(t)
+				g.AwaitStable(t, 2)
+				require.Regexp(t, `time limit.*has restarted as the leader`, k.Timeline())
+			}, sixOrders, fk.Topic("refunds", 2))
+		})
+	}
+}
+
+func TestHeldFetchBesideAGroupThatHasAdmittedNobody(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		g.Lockstep()
+		poll(k, "a", memberOf("g", classic)...)
+		time.Sleep(time.Second)
+		fetch := k.On(fk.Fetch).Hold()
+		defer fetch.Release()
+		connect(t, k, "reader", kgo.ConsumeTopics("orders"))
+		fetch.Await(t)
+		g.AwaitStable(t, 1)
+	}, orders)
+}
+
 // The instance starts its second consumer only when the leader has its partitions.
 func TestLockstepDelaysNoLeaderThatItsSiblingWaitsFor(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -45,12 +46,45 @@ func (co *Groups) Resumed(triedToReconnect func(client string, broker int32) boo
 	}
 }
 
-// Blocked records that a hold or pause blocks a request. A member's heartbeat may be the first request
-// on its connection. It runs on the connection's goroutine.
+// Blocked records that a hold or pause blocks a request. It runs on the connection's goroutine.
 func (co *Groups) Blocked(r *transport.Request) {
-	if _, isHeartbeat := r.Body.(*kmsg.HeartbeatRequest); !isHeartbeat || r.Conn() == nil {
+	if r.Conn() == nil {
 		return
 	}
+	switch req := r.Body.(type) {
+	case *kmsg.HeartbeatRequest:
+		co.heartbeatBlocked(r)
+	case *kmsg.FetchRequest:
+		co.fetchBlocked(r, req)
+	}
+}
+
+// fetchBlocked finds the member that has sent a fetch by the first partition that the fetch lists.
+func (co *Groups) fetchBlocked(r *transport.Request, req *kmsg.FetchRequest) {
+	if len(req.Topics) == 0 || len(req.Topics[0].Partitions) == 0 { // it is not the first of its session
+		return
+	}
+	first := req.Topics[0]
+	tp := ledger.TopicPartition{Topic: first.Topic, Partition: first.Partitions[0].Partition}
+	if t := co.Meta.Load().TopicByID(first.TopicID); t != nil {
+		tp.Topic = t.Name
+	}
+	// senderOf would keep the client for later requests, with only the traits that a fetch shows.
+	sender := &members.Client{ID: r.ClientID, Within: r.ClientInProcess()}
+	if owner := r.Conn().Owner; owner != nil {
+		sender.Process = processOf(owner)
+	}
+	co.Loop.Post(func() {
+		for _, id := range co.clients.Occupied() {
+			if owners := co.ledger.Ownership(id); owners != nil && owners.Owner(tp) != nil {
+				co.clients.Group(id).NoteHeldFetch(owners.Owner(tp).Member, sender)
+			}
+		}
+	})
+}
+
+// heartbeatBlocked notes the connection of a member's heartbeat, which may be the first request on it.
+func (co *Groups) heartbeatBlocked(r *transport.Request) {
 	group, member, _ := wire.MemberOf(r.Body)
 	sender := co.senderOf(r)
 	co.Loop.Post(func() {

@@ -26,6 +26,7 @@ type rejoin struct {
 	// that assignment. hasHeartbeated means that it has sent a heartbeat since.
 	skippedAt      time.Time
 	hasHeartbeated bool
+	hasHeldFetch   bool // the test has blocked a fetch of its partitions, so Env.HasFetched may miss it
 }
 
 // noteFence records that a fence has rejected a request of the member, which is still in the group.
@@ -56,6 +57,14 @@ func (r *record) noteResponse(wall time.Time, resp kmsg.Response) {
 		r.rejoin.hasHeartbeated = true
 	case *kmsg.SyncGroupResponse:
 		r.rejoin.hasHeartbeated = false
+	}
+}
+
+// NoteHeldFetch records that the test has blocked a client's fetch of a partition that the member owns.
+func (g *Group) NoteHeldFetch(member string, from *Client) {
+	r := g.joined[member]
+	if r != nil && r.client.ID == from.ID && r.client.Within == from.Within && r.client.Process == from.Process {
+		r.rejoin.hasHeldFetch = true
 	}
 }
 
@@ -101,7 +110,7 @@ func (g *Group) mayRejectAssignment(s model.State, m model.MemberState, r *recor
 	switch {
 	case groupstate.SamePartitions(m.Owned, nil):
 		return !r.rejoin.hasHeartbeated
-	case !g.table.env.HasFetched(g.id, m.ID):
+	case !r.rejoin.hasHeldFetch && !g.table.env.HasFetched(g.id, m.ID):
 		return true
 	}
 	return s.Assignor == "cooperative-sticky" && !r.rejoin.hasHeartbeated
