@@ -5,6 +5,7 @@ package incidents
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,6 +86,64 @@ func TestCommitOfATruncatedRecord(t *testing.T) {
 				require.NoError(t, cl.CommitRecords(c.ctx, lost))
 				g.RequireLag(t, 0)
 				require.Contains(t, faketb.FatalMessage(t, g.RequireHandled), "offset 0 never handled")
+			})
+		})
+	}
+}
+
+// A commit that the application builds without a leader epoch has Go's zero value. Only the handler's
+// reports tell it from the commit of the lost record.
+func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
+	const advice = "the commit has the leader epoch 0 of the removed records: commit each record with its own leader epoch, or with -1"
+	for _, tc := range []struct {
+		name    string
+		steps   string // see the switch below
+		isStale bool
+	}{
+		{"both records are reported", "report truncate produce report", false},
+		{"the lost record was committed", "report commit truncate produce report", false},
+		{"the lost record is reported beyond the log end", "truncate report produce report", false},
+		{"the lost record is reported late", "truncate produce report report", false},
+		{"another client reports the new record", "truncate restart produce report", false},
+		{"nothing is reported", "truncate produce", true},
+		{"only the lost record is reported", "report truncate produce", true},
+		{"only the lost record is reported, but late", "truncate produce report", true},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, c *cluster) {
+				member := []kgo.Opt{kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit()}
+				g, cl := c.Group("g"), c.client(member...)
+				commit := func(epoch int32) {
+					require.NoError(t, cl.CommitRecords(c.ctx, &kgo.Record{Topic: "t", LeaderEpoch: epoch}))
+				}
+				c.seed("a")
+				require.NoError(t, c.expect(cl, "a"))
+				for step := range strings.FieldsSeq(tc.steps) {
+					switch step {
+					case "report":
+						g.MarkHandled("t", 0, 0)
+					case "commit":
+						commit(0)
+					case "truncate":
+						require.NoError(t, c.follower(0).ElectUncleanAt(0))
+					case "restart":
+						cl.Close()
+						cl = c.client(member...)
+					case "produce":
+						c.seed("x")
+						_ = c.expect(cl, "x") // the first client also reports the truncation
+					}
+				}
+				commit(0)
+				if tc.isStale {
+					require.Contains(t, faketb.FatalMessage(t, func(tb testing.TB) { g.AwaitLag(tb, 0) }), advice)
+					commit(-1)
+				} else {
+					g.RequireHandled(t)
+				}
+				g.RequireLag(t, 0)
+				g.RequireSafeCommits(t)
+				g.RequireNothingSkipped(t)
 			})
 		})
 	}

@@ -210,6 +210,10 @@ func (l Lag) String() string {
 		if p.position.SharedID {
 			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
 		}
+		if p.position.ByEpoch {
+			behind += fmt.Sprintf(", and the commit has the leader epoch %d of the removed records: "+
+				"commit each record with its own leader epoch, or with -1", p.position.Epoch)
+		}
 		if labels := owners[p.TopicPartition]; len(labels) > 0 {
 			behind += ", owned by " + strings.Join(textfmt.Few(labels, "members"), ", ")
 		}

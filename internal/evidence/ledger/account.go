@@ -55,6 +55,7 @@ type account struct {
 
 	lost        spans // offsets that the group had reached when a truncation removed them
 	staleCommit int64 // the coordinator's offset if it refers to lost records, otherwise 0
+	staleEpoch  int32 // the leader epoch of that commit if only the epoch makes it stale, otherwise -1
 
 	restoredEnd int64  // the group may have been sent records below it before a restart
 	resuming    string // the owner at the restart, until it fetches
@@ -110,7 +111,7 @@ func (g *Group) withAccount(tp TopicPartition, cause model.EventKind, fn func(*a
 }
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKind, log Log) *account {
-	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, starts: noStarts()}
+	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, staleEpoch: -1, starts: noStarts()}
 	a.groupLevels = g.levels
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
@@ -218,6 +219,7 @@ func (a *account) endPeriod(cause model.EventKind) {
 		return
 	}
 	a.owner, a.causes.lastEnd = nil, periodEnd{cause, o.client.Name}
+	delete(p.lateReports, a.group)
 	p.owned[o.client] = slices.DeleteFunc(p.owned[o.client], func(b *account) bool { return b == a })
 	if len(p.owned[o.client]) == 0 {
 		delete(p.owned, o.client)

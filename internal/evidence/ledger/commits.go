@@ -54,7 +54,10 @@ func (g *Group) applyOffsets(e *model.Event) {
 					g.Ownership.OffsetsSet(tp.Topic)
 				}
 				if isStale {
-					a.staleCommit = e.Offset
+					a.staleCommit, a.staleEpoch = e.Offset, -1
+					if !a.reachedOnlyInLost(e.Offset) {
+						a.staleEpoch = g.l.env.CommittedEpoch(g.id, a.tp)
+					}
 					return
 				}
 				a.staleCommit = 0

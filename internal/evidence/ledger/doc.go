@@ -36,7 +36,8 @@
 //   - A reader's reach is the highest offset that it has fetched from or been sent up to.
 //   - An account's floor is the highest offset that the group has committed since the last reset.
 //   - A commit passes over the records between the previous commit, or the start position, and its
-//     own offset. It is stale if it refers to records that a truncation has removed.
+//     own offset. It is stale if it refers to records that a truncation has removed. See truncate.go
+//     and late_reports.go.
 //   - A reset is an owner's move to a lower position because its offset was beyond the log end. The
 //     next commit continues from there. See resets.go.
 //

@@ -107,27 +107,29 @@ func (l *Ledger) handlerReportsOf(group string, tp TopicPartition, p *Partition)
 	return h
 }
 
-// report calls fn with a group's handlerReports locked, if the log has reached the offset. It reports
-// whether the partition exists.
-func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*handlerReports, Log)) (exists bool) {
-	l.env.WithPartition(tp, func(p *Partition, log Log) {
-		// An offset beyond the log must not cover the record that gets it later.
-		if exists = true; offset < 0 || offset >= log.Bounds().To {
-			return
-		}
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		h := l.handlerReportsOf(group, tp, p)
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		fn(h, log)
-	})
-	return exists
+// report calls fn with a group's handlerReports locked, if the log has reached the offset. It requires p.mu.
+func (l *Ledger) report(group string, tp TopicPartition, p *Partition, log Log, offset int64, fn func(*handlerReports)) {
+	// An offset beyond the log must not cover the record that gets it later.
+	if offset < 0 || offset >= log.Bounds().To {
+		return
+	}
+	h := l.handlerReportsOf(group, tp, p)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	fn(h)
 }
 
 // MarkHandled records that a handler has finished a record. Any goroutine may call it.
 func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
-	if l.report(group, tp, offset, func(h *handlerReports, log Log) { h.markHandled(offset, log) }) && offset >= 0 {
+	exists := false
+	l.env.WithPartition(tp, func(p *Partition, log Log) {
+		exists = true
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.lateReports[group].note(offset)
+		l.report(group, tp, p, log, offset, func(h *handlerReports) { h.markHandled(offset, log) })
+	})
+	if exists && offset >= 0 {
 		return
 	}
 	r := l.reportsOf(group)

@@ -24,6 +24,8 @@ type Partition struct {
 	reportsByGroup map[string]*handlerReports
 	sweepReportsAt int // the size of reportsByGroup at which forgotten entries are dropped
 
+	lateReports map[string]*lateReports // by group; empty unless the log was truncated
+
 	// These fields describe the fetches that were attributed to no group.
 	unattributed        unattributedFetches
 	unattributedSources []unattributedSource

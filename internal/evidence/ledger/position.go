@@ -8,6 +8,9 @@ type Position struct {
 	Done int64
 	// Truncated means that the committed offset refers to records that a truncation removed.
 	Truncated bool
+	// ByEpoch means that only the commit's leader epoch, which is in Epoch, shows that.
+	ByEpoch bool
+	Epoch   int32
 	// ReadCommitted means that the group reads the partition with that isolation level.
 	ReadCommitted bool
 	// Assumed means that no current owner has shown that level. It is that of the last owner, or else of
@@ -43,6 +46,7 @@ func (g *Group) Position(tp TopicPartition, committed, end int64) Position {
 		for _, s := range a.lost {
 			if s.From < committed && committed <= s.To {
 				pos.Done, pos.Truncated = max(s.From, a.committed), true
+				pos.ByEpoch, pos.Epoch = a.staleEpoch >= 0, a.staleEpoch
 				return pos
 			}
 		}

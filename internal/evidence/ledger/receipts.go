@@ -185,10 +185,14 @@ func (a *account) mayConfirm(set spans) bool {
 
 // Polled records that a client has passed a record to the application. Any goroutine may call it.
 func (l *Ledger) Polled(group string, tp TopicPartition, offset int64) {
-	l.report(group, tp, offset, func(h *handlerReports, _ Log) {
-		// Transaction markers split the set. The oldest evidence is the least likely to be needed.
-		if h.polled.add(Span{offset, offset + 1}); len(h.polled) > maxSpans {
-			h.polled = h.polled[1:]
-		}
+	l.env.WithPartition(tp, func(p *Partition, log Log) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		l.report(group, tp, p, log, offset, func(h *handlerReports) {
+			// Transaction markers split the set. The oldest evidence is the least likely to be needed.
+			if h.polled.add(Span{offset, offset + 1}); len(h.polled) > maxSpans {
+				h.polled = h.polled[1:]
+			}
+		})
 	})
 }

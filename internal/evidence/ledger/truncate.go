@@ -26,9 +26,10 @@ func (p *Partition) Truncate(end int64) {
 func (a *account) truncate(end int64) {
 	lost := Span{end, max(a.furthest(), a.committed)}
 	a.lost.add(lost)
+	a.expectLateReports(lost)
 	a.reset.due = a.reset.due || !lost.empty()
 	if a.committed > end {
-		a.staleCommit = max(a.staleCommit, a.committed)
+		a.staleCommit, a.staleEpoch = max(a.staleCommit, a.committed), -1
 	}
 	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.withinLog, &a.floor, &a.restoredEnd, &a.passed, &a.reset.to} {
 		*offset = min(*offset, end)
@@ -84,6 +85,11 @@ func (g *Group) namesLostEpoch(a *account, e *model.Event, log Log) bool {
 	if e.Kind != model.EventCommitted || !traits.Has(clientprofile.CommitsRecordEpoch) {
 		return false
 	}
-	end := log.EpochEnd(g.l.env.CommittedEpoch(g.id, a.tp))
+	epoch := g.l.env.CommittedEpoch(g.id, a.tp)
+	// An application that builds its commits may leave the epoch at Go's zero value.
+	if epoch == 0 && a.hasHandledNewRecord(e.Offset-1) {
+		return false
+	}
+	end := log.EpochEnd(epoch)
 	return 0 <= end && end < e.Offset
 }
