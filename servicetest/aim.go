@@ -1,12 +1,14 @@
 package servicetest
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -165,21 +167,52 @@ func (c *churner) requireNoLoss() {
 		hasReturned = hasReturned || slices.ContainsFunc(c.aim.news(), c.isReturnOfVictim)
 		return hasReturned || isHandled()
 	})
+	began := time.Now()
 	c.awaitRetries(isHandled)
 	why := c.tryAwait(mark, isHandled)
+	seemsLost := func() bool {
+		return hasReturned && c.checker.Unfinished(mark).Kind == verdict.Lost && c.checker.HasResultSince(mark)
+	}
+	if why != nil && seemsLost() && c.began.RealTimers() == "" { // a run that logs only a risk need not wait
+		why = c.awaitLease(mark, isHandled, began, *why)
+	}
 	if why == nil {
 		c.t.Logf("servicetest: no input was lost after this event: %s", c.observer.LatestNote())
 		return
 	}
 	f := c.checker.Unfinished(mark)
 	switch {
-	case f.Kind != verdict.Lost || !hasReturned || !c.checker.HasResultSince(mark):
+	case !seemsLost():
 		c.logRisk("cannot check for a loss, because the service had not recovered %s after this event: %s", why.waited, c.observer.LatestNote())
 	case c.began.RealTimers() != "":
 		c.logRisk("input %d may be lost after this event: %s; %s", f.Input.Number, c.observer.LatestNote(), c.began.RealTimers())
 	default:
 		c.reportUnfinished(f, why)
 	}
+}
+
+// awaitLease extends a wait that has given up, because an outbox may hide the rows of a crashed instance
+// until their lease ends. It returns nil if the results appear.
+func (c *churner) awaitLease(mark verdict.Mark, isHandled func() bool, began time.Time, why giveUp) *giveUp {
+	limit, isCut := leaseLimit(c.ctx, time.Since(began))
+	c.gap = 10 * time.Second // an hour of the usual input would take seconds of real time
+	resumed := time.Now()
+	c.rest(limit, func() bool { return isHandled() || c.floodedTopic() != "" })
+	why.waited, why.isCut = why.waited+time.Since(resumed).Round(time.Second), isCut
+	return c.confirm(&why, mark, isHandled)
+}
+
+// leaseLimit returns how much longer to wait for a lease, and whether the deadline of ctx has shortened
+// that time. In virtual time, the whole wait lasts as long as one for a retry.
+func leaseLimit(ctx context.Context, waited time.Duration) (limit time.Duration, isCut bool) {
+	const realLimit, forReport = 3 * time.Minute, 5 * time.Second
+	if faketime.Enabled {
+		return longestTimer - waited, false
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline)-forReport < realLimit {
+		return time.Until(deadline) - forReport, true
+	}
+	return realLimit, false
 }
 
 func (c *churner) isReturnOfVictim(e fakekafka.Event) bool {

@@ -165,6 +165,9 @@ func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose
 	if why != nil && why.exited == "" {
 		p.Facts = append(p.Facts, fmt.Sprintf("the test waited %s for it; WaitLimit in Service.Options extends that time", why.waited))
 	}
+	if why != nil && why.isCut {
+		p.Facts = append(p.Facts, "the deadline of go test ended that wait early; if the result can come later, raise -timeout")
+	}
 	b.explain(p, about)
 	p.Facts = slices.Concat(p.Facts, ends, causes)
 	b.conclude(p)

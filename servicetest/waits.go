@@ -77,6 +77,7 @@ func (b *testbed) doneSoFar() func() bool {
 type giveUp struct {
 	exited string        // the instance that has ended for good, if any
 	waited time.Duration // otherwise, the time without progress
+	isCut  bool          // the deadline of go test has shortened that time
 }
 
 // poll steps until a condition is met, and then returns nil.
@@ -147,6 +148,11 @@ func (b *testbed) tryAwait(mark verdict.Mark, done func() bool) *giveUp {
 	if why == nil {
 		return nil
 	}
+	return b.confirm(why, mark, done)
+}
+
+// confirm returns why, or nil if a last look at all effects shows that the wait's condition is met.
+func (b *testbed) confirm(why *giveUp, mark verdict.Mark, done func() bool) *giveUp {
 	unstored, _ := b.checker.Unstored()
 	b.observe(unstored, nil) // the steps have read only some effects
 	if results, commits := b.checker.Left(mark); results+commits == 0 || done() {

@@ -121,7 +121,8 @@ const (
 	recovered  = `no input was lost after this event: ` + aimedCrash
 )
 
-var lossAtCrash = []string{anInput + `has no output; instance "a" committed past it`, `event: ` + aimedCrash}
+var lossAtCrash = []string{anInput + `has no output; instance "a" committed past it`, `event: ` + aimedCrash,
+	`the test waited 1h5m\S+ for it; WaitLimit`}
 
 // crashRuns need virtual time.
 var crashRuns = []run{
@@ -134,6 +135,7 @@ var crashRuns = []run{
 	{name: "an outbox", only: short, change: deferrer{isDurable: true}.skipping(), want: []string{recovered}, not: `risk`},
 	{name: "an outbox that starts slowly", only: short, change: deferrer{isDurable: true, slowRestart: time.Minute}.skipping(), want: []string{recovered}},
 	{name: "an outbox with a lease", only: short, change: deferrer{isDurable: true, lease: time.Minute}.skipping(), want: []string{recovered}},
+	{name: "an outbox with a long lease", only: short, change: deferrer{isDurable: true, lease: 10 * time.Minute}.skipping(), want: []string{recovered}},
 	{name: "an outbox that does not start again", only: short, change: deferrer{isDurable: true, hangsAtStart: true}.skipping(),
 		want: []string{`risk: cannot check for a loss, because the service had not recovered`}},
 }
