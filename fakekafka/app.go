@@ -44,7 +44,8 @@ type App struct {
 // restarted after a backoff that grows from 1 ms to 1 s. If it returns nil, it is finished.
 // A panic in run fails the test and ends its Await calls. The application is stopped when the test
 // ends. Once the test function has returned, errors are ignored and nothing is restarted. Use
-// [NoProcessErrors] to make an error fail the test instead.
+// [NoProcessErrors] to make an error fail the test instead. An error or a panic counts from the
+// moment that run ends, even if a stop or a crash follows at once.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
 // knows all clients that use them by name, in place of their client.id: in [Group.Member],
@@ -118,6 +119,7 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		Fail:       a.fail,
 		Describe:   a.describe,
 		ErrorsFail: k.errorsFail,
+		Closing:    k.isClosing,
 		Ending:     func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
 		AwaitRestart: func(ctx context.Context) bool {
 			h := k.core.Options.Harness
@@ -283,12 +285,12 @@ func (a *App) Restart() error {
 func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 
 // Err returns the most recent error that the application returned or that kept it from starting.
-// Errors after a crash, and [context.Canceled] after Stop, are ignored. So are those after the end of
-// the test, except with [NoProcessErrors].
+// Errors after a crash are ignored. So is [context.Canceled] after Stop, unless it is joined with
+// another error. Errors after the end of the test are ignored too, except with [NoProcessErrors].
 func (a *App) Err() error { return a.s.Err() }
 
 // Exited waits until the application has returned nil or the test has stopped or crashed it. With
-// [NoProcessErrors], it returns an error if the application has failed.
+// [NoProcessErrors], it returns an error if the application has failed, also during its stop.
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
@@ -348,6 +350,11 @@ func (r *apps) named(name string) *App {
 }
 
 func (r *apps) has(name string) bool { return r.named(name) != nil }
+
+// isClosing reports whether Close was called on the cluster, or on the cluster of the scope.
+func (k *Cluster) isClosing() bool {
+	return k.apps.closing.Load() || (k.parent != nil && k.parent.isClosing())
+}
 
 func (r *apps) crashAll() {
 	r.closing.Store(true)

@@ -25,6 +25,36 @@ func onlyCancellation(err error) bool {
 	return errors.Is(err, context.Canceled) || isFormattedCancellation(err.Error())
 }
 
+// mayBeCancellation is like onlyCancellation, but it is also true if the error wraps a cancellation
+// and nothing shows a second error.
+func mayBeCancellation(err error) bool {
+	if onlyCancellation(err) {
+		return true
+	}
+	var list errorList
+	if !errors.As(err, &list) {
+		return errors.Is(err, context.Canceled) && !errors.As(err, new(errorChain))
+	}
+	all := slices.DeleteFunc(slices.Clone(list.Unwrap()), func(err error) bool { return err == nil })
+	// In fmt.Errorf("%w: %w", ErrPoll, err), the first error only describes the second.
+	if n := len(all); n > 0 && strings.HasSuffix(list.Error(), ": "+all[n-1].Error()) {
+		all = all[n-1:]
+	}
+	return !slices.ContainsFunc(all, func(err error) bool { return !mayBeCancellation(err) })
+}
+
+// An errorList holds several errors, as the result of errors.Join does.
+type errorList interface {
+	error
+	Unwrap() []error
+}
+
+// An errorChain is a list of errors that matches its first element, and unwraps to the others.
+type errorChain interface {
+	Is(error) bool
+	Unwrap() error
+}
+
 // contextTexts are those of the error and the causes of a stopped application's context.
 var contextTexts = []string{context.Canceled.Error(), string(errStopped), string(errRestarted)}
 

@@ -33,7 +33,7 @@ type child struct {
 // terminate asks the group to stop. Where a program may ignore that, it kills the group after a
 // grace period, or at once if the request cannot be delivered.
 func (c *child) terminate() {
-	isStrict := c.cfg.ErrorsFail != nil && c.cfg.ErrorsFail()
+	isStrict := c.cfg.errorsFail()
 	c.mu.Lock()
 	c.hadOthers = isStrict && c.group != nil && c.group.hasOthers()
 	if c.group != nil && c.state == notAsked && c.group.terminate() {

@@ -39,10 +39,10 @@ func (s *Supervisor) noteFailure(err error, isFinal bool) {
 }
 
 // handleResult handles the result of an incarnation that has not crashed, and reports whether it needs
-// a successor. stopping means that it was told to stop, and ending that the test had ended.
-func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (restart bool) {
-	err, strict := in.err, s.cfg.ErrorsFail != nil && s.cfg.ErrorsFail()
-	exited := err == nil || (stopping && errors.Is(err, context.Canceled))
+// a successor.
+func (s *Supervisor) handleResult(in *Incarnation, at situation) (restart bool) {
+	err, stopping, ending, strict := in.err, at.stopping, at.ending, at.strict
+	exited := err == nil || (stopping && errors.Is(err, context.Canceled) && mayBeCancellation(err))
 	canceled := errors.As(err, new(canceledError))
 	if strict && err != nil {
 		exited = (stopping || ending) && (canceled || onlyCancellation(err))
@@ -69,7 +69,7 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 		s.cfg.Note(NormalEnd, "exited at the end of the test: "+summary, nil)
 		return false
 	}
-	s.noteFailure(err, strict && !stopping)
+	s.noteFailure(err, strict)
 	permanent := errors.As(err, new(startError))
 	cannotStart := permanent && !canceled
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {

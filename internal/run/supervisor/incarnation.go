@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -35,15 +36,26 @@ type Incarnation struct {
 	mu       sync.Mutex
 	cleanups []func()
 	cleaned  bool
+	failedIn *situation // nil unless the function has failed; see noteReturn
 
 	// The fields below are valid after returned is closed.
 	returned   chan struct{}
 	err        error
 	inShutdown bool // it returned after it was told to stop, or after the end of the test
+
+	handled chan struct{} // closed when the supervisor has reported the result
+}
+
+// A situation holds the facts that decide what the result of a function means.
+type situation struct {
+	stopping bool // the incarnation was told to stop
+	ending   bool // the test has ended
+	strict   bool // any error fails the test
 }
 
 func newIncarnation(number int, term context.Context, cfg *Config) *Incarnation {
-	in := &Incarnation{Number: number, Label: goroutines.NewLabel(), cfg: cfg, term: term, returned: make(chan struct{})}
+	in := &Incarnation{Number: number, Label: goroutines.NewLabel(), cfg: cfg, term: term}
+	in.returned, in.handled = make(chan struct{}), make(chan struct{})
 	in.running, in.cancelRun = context.WithCancel(term)
 	in.alive, in.cancelAlive = context.WithCancel(context.Background())
 	return in
@@ -62,6 +74,7 @@ func (in *Incarnation) ToldToStop() bool {
 }
 
 // Crash ends the incarnation at once. The supervisor starts the next one unless it is stopping.
+// If the function has already failed, that failure remains the end of the incarnation.
 func (in *Incarnation) Crash() { in.end(true) }
 
 // Crashed reports whether a crash has ended the incarnation.
@@ -94,12 +107,14 @@ func (in *Incarnation) Redeploy() {
 
 func (in *Incarnation) end(crash bool) {
 	in.ending.Do(func() {
-		in.crashed.Store(crash)
+		in.mu.Lock()
+		in.crashed.Store(crash && in.failedIn == nil)
+		in.mu.Unlock()
 		if c := concurrent.Load(&in.child); c != nil {
 			c.kill()
 		}
 		in.program.CutOff()
-		if crash {
+		if in.Crashed() {
 			in.cfg.Note(AbnormalEnd, "crashed", nil)
 		}
 		in.cancelAlive()
@@ -132,6 +147,7 @@ func (in *Incarnation) cleanUp() {
 func (in *Incarnation) run() {
 	defer close(in.returned)
 	defer in.program.Returned()
+	defer in.noteReturn()
 	finished := false
 	defer func() {
 		if p := recover(); p != nil {
@@ -143,6 +159,34 @@ func (in *Incarnation) run() {
 	in.err = in.program.Run(in.Label.Apply(in.running))
 	in.inShutdown = in.running.Err() != nil || in.cfg.Ending()
 	finished = true
+}
+
+func (in *Incarnation) situation() situation {
+	return situation{stopping: in.running.Err() != nil, ending: in.cfg.Ending(), strict: in.cfg.errorsFail()}
+}
+
+// noteReturn records the situation in which the function has failed, so that a stop or a crash
+// during Program.Drain cannot hide the failure.
+//
+// A cancellation is judged after Drain instead. A test's deferred cancel runs shortly before the
+// stop or the crash that makes it acceptable.
+func (in *Incarnation) noteReturn() {
+	if in.err == nil || (in.cfg.Closing != nil && in.cfg.Closing()) {
+		return
+	}
+	now := in.situation()
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if !in.Crashed() && !errors.As(in.err, new(canceledError)) && !mayBeCancellation(in.err) {
+		in.failedIn = &now
+	}
+}
+
+// failure returns the situation in which the function has failed, or nil.
+func (in *Incarnation) failure() *situation {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.failedIn
 }
 
 // panicError is the result of a function that did not return.

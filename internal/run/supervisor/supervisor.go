@@ -52,6 +52,9 @@ type Config struct {
 	// nothing is restarted automatically, and only a panic or a missing program is a failure,
 	// unless ErrorsFail is true.
 	Ending func() bool
+	// Closing, if set, reports whether all applications are being crashed. The crash of one can make
+	// another fail, so from then on a crash during Program.Drain discards an error.
+	Closing func() bool
 	// AwaitRestart, if set, is called before each automatic restart. It may block until ctx ends. If it
 	// returns true, it replaces the backoff.
 	AwaitRestart func(ctx context.Context) bool
@@ -64,6 +67,8 @@ type Config struct {
 
 	stopGrace time.Duration // the constant of this name, except in tests
 }
+
+func (c *Config) errorsFail() bool { return c.ErrorsFail != nil && c.ErrorsFail() }
 
 // Program is the work of one incarnation.
 type Program struct {
@@ -147,8 +152,12 @@ func (s *Supervisor) Running() bool {
 	return len(s.restarting) > 0 || !concurrent.Closed(s.Done())
 }
 
-// Err returns the most recent error of the application.
+// Err returns the most recent error of the application. If its function has just failed, Err waits
+// for Program.Drain, so that a caller who sees the error also sees the end of the incarnation.
 func (s *Supervisor) Err() error {
+	if _, in := s.state(); in != nil && in.failure() != nil {
+		<-in.handled
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.err
@@ -296,6 +305,7 @@ func (s *Supervisor) supervise(t *term, in *Incarnation) {
 // await waits for the end of an incarnation and reports whether it needs a successor.
 func (s *Supervisor) await(in *Incarnation) (restart bool) {
 	defer in.cleanUp()
+	defer close(in.handled)
 	var ending bool
 	select {
 	case <-in.returned:
@@ -318,5 +328,9 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 		}
 		return true
 	}
-	return s.handleResult(in, stopping, ending)
+	if failedIn := in.failure(); failedIn != nil {
+		<-in.returned // a crash may have ended the select first
+		return s.handleResult(in, *failedIn)
+	}
+	return s.handleResult(in, situation{stopping: stopping, ending: ending, strict: s.cfg.errorsFail()})
 }
