@@ -113,14 +113,15 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 	test := k.core.TestContext(nil) // a cleanup can start a process too
 	var cleaningUp atomic.Bool
 	a.s = supervisor.New(supervisor.Config{
-		StopLimit:  k.core.Options.WaitLimit,
-		Limit:      k.core.Options.Limit,
-		Note:       a.note,
-		Fail:       a.fail,
-		Describe:   a.describe,
-		ErrorsFail: k.errorsFail,
-		Closing:    k.isClosing,
-		Ending:     func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
+		StopLimit:   k.core.Options.WaitLimit,
+		Limit:       k.core.Options.Limit,
+		Note:        a.note,
+		Fail:        a.fail,
+		Describe:    a.describe,
+		ErrorsFail:  k.errorsFail,
+		Closing:     k.isClosing,
+		SlowCleanup: a.logSlowCleanup,
+		Ending:      func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
 		AwaitRestart: func(ctx context.Context) bool {
 			h := k.core.Options.Harness
 			return h != nil && h.AwaitRestart != nil && h.AwaitRestart(ctx, name)

@@ -14,7 +14,8 @@ import (
 // search of package explore, the option applies only to the runs without faults.
 //
 // A child that ends because the test cancels its [os/exec.CommandContext] does not fail the test. The
-// test's log names a process whose shutdown cannot be checked, such as a worker behind a start script.
+// test's log names a process whose shutdown cannot be checked, such as a child that its context
+// kills, or a worker behind a start script.
 //
 // A cluster from [New] has no test to fail, so start its processes in a [Cluster.Scope].
 func NoProcessErrors() Option {

@@ -30,10 +30,10 @@ func TestNoProcessErrorsWithACommandsOwnContext(t *testing.T) {
 	for name, c := range map[string]struct {
 		trap             string // if set, the context sends SIGTERM
 		early, isTimeout bool
-		want             string
+		want, unchecked  string
 	}{
-		"killed":           {},
-		"before its start": {early: true},
+		"killed":           {unchecked: "has ended it without a shutdown"},
+		"before its start": {early: true, unchecked: "canceled before it started"},
 		"exits cleanly":    {trap: "exit 0"},
 		"exits like a JVM": {trap: "exit 143"},
 		"fails":            {trap: "exit 3", want: "exit status 3"},
@@ -68,7 +68,7 @@ func TestNoProcessErrorsWithACommandsOwnContext(t *testing.T) {
 				return
 			}
 			require.ErrorContains(t, err, "the test has canceled the context of its command")
-			requireUnchecked(t, tb, map[bool]string{true: "canceled before it started"}[c.early])
+			requireUnchecked(t, tb, c.unchecked)
 			require.NoError(t, app.Err())
 			require.Equal(t, 1, app.Process().Incarnation())
 		})

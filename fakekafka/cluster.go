@@ -33,7 +33,8 @@ type Cluster struct {
 	pauses        concurrent.List[*func() error]   // each ends a pause or an isolation
 	sharedPause   concurrent.Pointer[string]       // describes the latest pause that reached more members than it named
 	apps          apps
-	unchecked     sync.Map // what logUnchecked has logged
+	unchecked     sync.Map    // what logUnchecked has logged
+	leaksChecked  atomic.Bool // by the end of the test, or by an earlier Close
 	releaseMu     sync.Mutex
 	finishRelease func() // returns once the test's blocks are released; nil under New
 	shown         timeline.Shown
@@ -86,7 +87,8 @@ func New(opts ...Option) (*Cluster, error) {
 
 // Close closes all connections and listeners and waits for the cluster's goroutines. It may be
 // called more than once. [Start] registers it as a cleanup. Close crashes the processes that are
-// still running, so a test that calls it does not check their shutdown.
+// still running, so a test that calls it does not check their shutdown. [NoLeaks] cannot check
+// the clients that it disconnects.
 //
 // Close cancels [Call.Context] and waits up to 5 s for hooks and other callbacks. One that takes
 // longer fails the test, or is logged under [New]. If a hook calls Close, it waits for none.
@@ -95,7 +97,9 @@ func (k *Cluster) Close() {
 		return
 	}
 	k.catchUp()
+	k.helper.Helper()
 	k.apps.crashAll()
+	k.logUncheckedLeaks()
 	k.core.StopRegistry()
 	if err := k.core.Backend.Close(); err != nil {
 		k.logger().Error("fakekafka: closing the cluster", "err", err)

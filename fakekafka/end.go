@@ -9,11 +9,15 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
+// disconnectTime is how long the brokers get to notice that a client has closed its connection.
+const disconnectTime = 20 * time.Millisecond
+
 // endTest closes the cluster at the end of its test and reports what the test left behind.
 func (k *Cluster) endTest() {
 	k.tb.Helper()
 	k.finishRelease()
-	timeout := 20 * time.Millisecond
+	k.leaksChecked.Store(true)
+	timeout := disconnectTime
 	if k.core.Options.NoLeaks {
 		timeout = time.Second // allow for a busy machine, because a leak fails the test
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,7 +13,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // Call describes a request, its sender and, once it is handled, its response. Hooks receive it.
@@ -105,9 +102,7 @@ func (k *Cluster) On(api API) *FaultRule {
 		name: fmt.Sprintf("On(%s)", api),
 		rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope},
 	}
-	if _, file, line, ok := runtime.Caller(1); ok && k.audience() == audience.Go { // an unused rule is reported from a cleanup
-		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
-	}
+	f.rule.At = k.callSite() // an unused rule is reported from a cleanup
 	concurrent.Append(&k.faults, f)
 	return f
 }

@@ -195,7 +195,8 @@ func MaxMemory(bytes int64) Option {
 }
 
 // NoLeaks fails the test if a client is still connected when it ends. A client that a process
-// of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it.
+// of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it. So is a
+// client that is still connected when the test calls [Cluster.Close].
 func NoLeaks() Option {
 	return embeddedOnly("NoLeaks", core.Set(func(o *core.Options) { o.NoLeaks = true }))
 }

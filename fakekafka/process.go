@@ -48,7 +48,11 @@ func (p *Process) Crash() { p.in.Crash() }
 // Cleanup registers fn to run when this incarnation has exited or crashed, before the next one
 // starts and before [App.Stop] returns. Use it for what the death of a real process causes, such as
 // releasing a database lock. Functions run in reverse order and must not call methods of the App.
-func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
+//
+// [App.Stop], [App.Crash] and a restart wait for fn. If it takes over a second, the test's log shows
+// where it was registered. The incarnation is already disconnected when fn runs, so close a Kafka
+// client with defer instead.
+func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn, p.app.k.callSite()) }
 
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.

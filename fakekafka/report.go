@@ -3,8 +3,21 @@ package fakekafka
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
+	"runtime"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
+
+// callSite returns the file and line that have called its caller, or "" if the test is not in Go.
+func (k *Cluster) callSite() string {
+	_, file, line, ok := runtime.Caller(2)
+	if !ok || k.audience() != audience.Go {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", filepath.Base(file), line)
+}
 
 // settle ends every control call, so that later calls see its effect on the brokers.
 func (k *Cluster) settle() { k.core.Backend.Rest() }

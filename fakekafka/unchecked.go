@@ -2,12 +2,14 @@ package fakekafka
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// This file logs what an option or a wait cannot check. None of it fails a test.
+// This file logs what an option or a wait cannot check, and what delays a stop. None of it fails a test.
 
 // logUnchecked logs a line, unless the cluster or scope has logged one for the same subject.
 func (k *Cluster) logUnchecked(subject, format string, args ...any) {
@@ -39,6 +41,24 @@ func (a *App) crashAtClose() {
 	}
 	k.logUnchecked(a.name, "NoProcessErrors cannot check the shutdown of process %q, because Close has crashed it; "+
 		"stop the process first, or leave Close to the end of the test%s", a.name, result)
+}
+
+// logUncheckedLeaks logs the clients that Close is about to disconnect before NoLeaks has seen them.
+// They may be no leak, because a cleanup may close them later.
+func (k *Cluster) logUncheckedLeaks() {
+	if !k.core.Options.NoLeaks || k.tb == nil || k.leaksChecked.Swap(true) {
+		return
+	}
+	k.tb.Helper()
+	if connected := k.embedded().Servers.StillConnected(disconnectTime); len(connected) > 0 {
+		k.logUnchecked("", "NoLeaks cannot check the clients that Close disconnects: %s; "+
+			"close them first, or leave Close to the end of the test", strings.Join(connected, ", "))
+	}
+}
+
+func (a *App) logSlowCleanup(location string) {
+	a.k.logUnchecked(a.name+" "+location, "the cleanup of process %q at %s is still running after %s; "+
+		"Stop, Crash and a restart wait for it", a.name, location, supervisor.SlowCleanupTime)
 }
 
 // drain waits for the connections of an incarnation that has returned, and logs those that stay open.

@@ -3,10 +3,13 @@ package fakekafka_test
 import (
 	"context"
 	"errors"
+	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -100,6 +103,81 @@ func TestNoLeaksLogsAClientThatAProcessLeavesOpen(t *testing.T) {
 					app.Restart()
 				}
 				requireUnchecked(t, tb, c.want)
+			})
+		})
+	}
+}
+
+func TestNoLeaksLogsAClientThatCloseDisconnects(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		lax, closes, ofProcess bool
+		want                   string
+	}{
+		"open":         {want: `NoLeaks cannot check the clients that Close disconnects: "billing"`},
+		"closed":       {closes: true},
+		"of a process": {ofProcess: true},
+		"no option":    {lax: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				tb, opts := faketb.New(t), []fk.Option{fk.InMemoryNetwork()}
+				if !c.lax {
+					opts = append(opts, fk.NoLeaks())
+				}
+				k := fk.Start(tb, opts...)
+				addr := k.Bootstrap()
+				if c.ofProcess {
+					addr = k.Go("worker", idleApp).Process().Bootstrap()
+				}
+				client := dialBroker(t, k, "billing", addr)
+				client.Do(metadataRequest())
+				if c.closes {
+					client.Close()
+				}
+				k.Close()
+				k.Close()
+				requireUnchecked(t, tb, c.want)
+			})
+		})
+	}
+}
+
+func TestLeakThatFailsTheTestIsNotLoggedAsUnchecked(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		tb := faketb.New(t)
+		k := fk.Start(tb, fk.InMemoryNetwork(), fk.NoLeaks())
+		dialBroker(t, k, "billing", k.Bootstrap()).Do(metadataRequest())
+		require.Contains(t, tb.End(), "still connected")
+		require.NotContains(t, strings.Join(tb.Logs(), "\n"), "cannot check")
+	})
+}
+
+func TestSlowCleanupIsLoggedWithItsLocation(t *testing.T) {
+	t.Parallel()
+	for name, stop := range map[string]func(*fk.App){"Stop": func(a *fk.App) { a.Stop() }, "Crash": (*fk.App).Crash} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				const quick, slow = 900 * time.Millisecond, 3 * time.Second
+				tb := faketb.New(t)
+				app := fk.Start(tb, fk.InMemoryNetwork()).Go("worker", idleApp)
+				var want string
+				for range 2 { // the second incarnation adds no line
+					var meanwhile []string
+					app.Process().Cleanup(func() { time.Sleep(quick) })
+					_, _, line, _ := runtime.Caller(0)
+					app.Process().Cleanup(func() { time.Sleep(slow); meanwhile = tb.Logs() })
+					want = fmt.Sprintf(`the cleanup of process "worker" at unchecked_test.go:%d is still running after 1s`, line+1)
+					began := time.Now()
+					stop(app)
+					require.Equal(t, quick+slow, time.Since(began))
+					require.Len(t, meanwhile, 1)
+					app.Restart()
+				}
+				require.Empty(t, tb.End())
+				require.Len(t, tb.Logs(), 1)
+				require.Contains(t, tb.Logs()[0], want)
 			})
 		})
 	}

@@ -3,8 +3,12 @@
 package fakekafka_test
 
 import (
+	"os/exec"
 	"runtime"
+	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
@@ -46,6 +50,39 @@ func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 			app.Restart()
 			terminal.line()
 			requireUnchecked(t, tb, c.want)
+		})
+	}
+}
+
+func TestShutdownThatTheTestsContextPreventsIsLogged(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		lax  bool
+		trap string // if set, the context sends SIGTERM
+		want string
+	}{
+		"killed":           {want: `process "worker": the context of its command has ended it without a shutdown (signal: killed)`},
+		"no option":        {lax: true},
+		"exits cleanly":    {trap: "exit 0"},
+		"exits like a JVM": {trap: "exit 143"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tb, terminal := faketb.New(t), newTerminal(t)
+			var opts []fk.Option
+			if !c.lax {
+				opts = append(opts, fk.NoProcessErrors())
+			}
+			app := fk.Start(tb, opts...).Exec("worker", func(*fk.Process) *exec.Cmd {
+				cmd := exec.CommandContext(tb.Context(), "sh", "-c", `trap "$0" TERM; echo ready >&4; while :; do sleep 0.02; done`, c.trap)
+				if c.trap != "" {
+					cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+				}
+				return terminal.connect(cmd)
+			})
+			terminal.line()
+			requireUnchecked(t, tb, c.want)
+			require.NoError(t, app.Err())
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,11 +69,14 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	streams.finish()
 	if err == nil || stopped || (byContext && in.cfg.Ending()) {
 		if !in.Crashed() {
-			in.unknownStatus = c.unknownStatus(cmd.ProcessState)
+			in.unknownStatus = cmp.Or(own.unknownStatus(err), c.unknownStatus(cmd.ProcessState))
 		}
 		return nil
 	}
 	if byContext && !faulted(cmd.ProcessState) && !own.timedOut() {
+		if !in.Crashed() {
+			in.unknownStatus = own.unknownStatus(err)
+		}
 		err = canceledError{err}
 	}
 	return in.output.explain(err)

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os/exec"
 	"runtime"
 	"sync/atomic"
@@ -50,6 +51,17 @@ func (c *commandContext) explains(err error) bool {
 	// Windows reports a kill as an exit status.
 	bySignal := runtime.GOOS == "windows" || state == nil || !state.Exited() || terminated(state)
 	return c.ended.Load() && (bySignal || errors.Is(err, context.Canceled))
+}
+
+// unknownStatus says that the context has ended the child without a shutdown, or returns "". err is
+// the result of Wait.
+func (c *commandContext) unknownStatus(err error) string {
+	state := c.cmd.ProcessState
+	if !c.explains(err) || state == nil || state.Success() || terminated(state) {
+		return ""
+	}
+	return fmt.Sprintf("the context of its command has ended it without a shutdown (%s); "+
+		"create the command with exec.Command, because the end of the test stops the process", state)
 }
 
 // timedOut reports whether the context's deadline has ended the child. Call it at most once.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -34,7 +33,7 @@ type Incarnation struct {
 	crashed, redeployed atomic.Bool
 
 	mu       sync.Mutex
-	cleanups []func()
+	cleanups []cleanup
 	cleaned  bool
 	failedIn *situation // nil unless the function has failed; see noteReturn
 
@@ -120,28 +119,6 @@ func (in *Incarnation) end(crash bool) {
 		in.cancelAlive()
 		in.cancelRun()
 	})
-}
-
-// Cleanup registers fn to run after the incarnation has ended, or calls it if that has happened.
-func (in *Incarnation) Cleanup(fn func()) {
-	in.mu.Lock()
-	late := in.cleaned
-	if !late {
-		in.cleanups = append(in.cleanups, fn)
-	}
-	in.mu.Unlock()
-	if late {
-		fn()
-	}
-}
-
-func (in *Incarnation) cleanUp() {
-	in.mu.Lock()
-	in.cleaned = true
-	in.mu.Unlock()
-	for _, fn := range slices.Backward(in.cleanups) {
-		fn()
-	}
 }
 
 func (in *Incarnation) run() {

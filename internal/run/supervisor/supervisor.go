@@ -60,6 +60,8 @@ type Config struct {
 	AwaitRestart func(ctx context.Context) bool
 	// Describe, if set, returns the State of a StuckError.
 	Describe func() string
+	// SlowCleanup receives the location of a cleanup that is still running after SlowCleanupTime.
+	SlowCleanup func(location string)
 	// StopLimit bounds a graceful stop.
 	StopLimit time.Duration
 	// Limit returns a context that ends when StopLimit has passed.
