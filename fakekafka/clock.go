@@ -15,6 +15,7 @@ import (
 // sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a delay)
 // stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
 // A record that a client stamps with the wall-clock time ages from its arrival on this clock.
+// [TopicHandle.Produce] and topics with LogAppendTime take their timestamps from this clock.
 //
 // With scripted members and [Seed], the timeline is identical in every run, if the test makes its
 // calls from one goroutine. It can vary if the test reaches a timer that uses real time: a rule's

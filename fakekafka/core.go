@@ -121,7 +121,7 @@ func (t clusterTest) Diagnose(w diagnose.Wait, topic string) diagnose.Cluster {
 
 func (t clusterTest) ProduceInTransaction(topic string, record any, commit bool) error {
 	r := record.(Record)
-	return t.k.embeddedNow().Meta.ProduceInTransaction(topic, r.Partition, r.logRecord(), commit)
+	return t.k.embeddedNow().Meta.ProduceInTransaction(topic, r.Partition, r.logRecord(t.k.Now()), commit)
 }
 
 func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }

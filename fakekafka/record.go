@@ -56,7 +56,8 @@ func (r Record) With(key, value string) Record {
 	return r
 }
 
-// At returns a copy of the record with this timestamp.
+// At returns a copy of the record with this timestamp. time.UnixMilli(0) is a timestamp like any
+// other; only the zero [time.Time] means none.
 func (r Record) At(t time.Time) Record {
 	r.Timestamp = t
 	return r

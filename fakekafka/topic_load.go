@@ -128,6 +128,10 @@ func (l *loader) partitionFor(r *jsonl.Record) (partition int32, err error) {
 func (l *loader) stage() error {
 	pending := l.pending
 	l.pending, l.pendingBytes = l.pending[:0], 0
+	now := l.t.k.Now().UnixMilli()
+	for i := range pending {
+		pending[i].Timestamp = cmp.Or(pending[i].Timestamp, now) // in a file, 0 means the present
+	}
 	if l.t.k.IsReal() {
 		for _, r := range pending {
 			l.records[r.partition] = append(l.records[r.partition], r.Record)

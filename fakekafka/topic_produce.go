@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -37,7 +38,7 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 	encoder := t.k.core.EncoderFor(t.name, core.EncoderOf(t))
 	for i := range records {
 		r := &records[i]
-		headers := r.logRecord().Headers
+		headers := r.logHeaders()
 		if r.Key, err = encoder.Encode(t.name, schemas.Key, "", r.Key, headers); err == nil {
 			r.Value, err = encoder.Encode(t.name, schemas.Value, "", r.Value, headers)
 		}
@@ -54,6 +55,7 @@ func (t *TopicHandle) produce(records []Record) error {
 		return err
 	}
 	byPartition := make(map[int32][]partitionlog.Record)
+	now := t.k.Now()
 	for _, r := range records {
 		p := t.partitionFor(r, n)
 		if p < 0 || p >= n {
@@ -61,7 +63,7 @@ func (t *TopicHandle) produce(records []Record) error {
 				return err
 			}
 		}
-		byPartition[p] = append(byPartition[p], r.logRecord())
+		byPartition[p] = append(byPartition[p], r.logRecord(now))
 	}
 	for _, p := range sorted.Keys(byPartition) {
 		if _, err := t.k.core.Backend.ProduceTo(t.name, p, byPartition[p]); err != nil {
@@ -71,15 +73,20 @@ func (t *TopicHandle) produce(records []Record) error {
 	return nil
 }
 
-func (r Record) logRecord() partitionlog.Record {
-	out := partitionlog.Record{Key: r.Key, Value: r.Value}
+// logRecord converts a record to produce. One without a timestamp gets now.
+func (r Record) logRecord(now time.Time) partitionlog.Record {
+	out := partitionlog.Record{Key: r.Key, Value: r.Value, Headers: r.logHeaders(), Timestamp: now.UnixMilli()}
 	if !r.Timestamp.IsZero() {
 		out.Timestamp = r.Timestamp.UnixMilli()
 	}
-	for _, h := range r.Headers {
-		out.Headers = append(out.Headers, partitionlog.Header(h))
-	}
 	return out
+}
+
+func (r Record) logHeaders() (headers []partitionlog.Header) {
+	for _, h := range r.Headers {
+		headers = append(headers, partitionlog.Header(h))
+	}
+	return headers
 }
 
 func (t *TopicHandle) partitionFor(r Record, partitions int32) int32 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -70,4 +71,16 @@ func TestSetConfigAppliesToTheNextRequest(t *testing.T) {
 	} {
 		require.NoError(t, topic.SetConfig(c[0], c[1]), c)
 	}
+}
+
+func TestProduceKeepsTimestampZero(t *testing.T) {
+	t.Parallel()
+	topic := start(t, fk.Topic("epoch", 1, fk.With("retention.ms", "-1"))).Topic("epoch")
+	before := time.Now().Truncate(time.Millisecond)
+	topic.Produce(fk.V("zero").At(time.UnixMilli(0)), fk.V("none"))
+	topic.Load(strings.NewReader(`{"value": "seed", "timestamp": 0}`))
+	records := topic.AwaitCount(t, 3)
+	require.Zero(t, records[0].Timestamp.UnixMilli())
+	require.False(t, records[1].Timestamp.Before(before))
+	require.False(t, records[2].Timestamp.Before(before))
 }

@@ -122,10 +122,7 @@ func maxEncodedSize(r partitionlog.Record) int {
 func send(producer *kgo.Client, abort func(), topic string, partition int32, records []partitionlog.Record) (int64, error) {
 	batch := make([]*kgo.Record, len(records))
 	for i, r := range records {
-		batch[i] = &kgo.Record{Topic: topic, Partition: partition, Key: r.Key, Value: r.Value}
-		if r.Timestamp != 0 {
-			batch[i].Timestamp = time.UnixMilli(r.Timestamp)
-		}
+		batch[i] = &kgo.Record{Topic: topic, Partition: partition, Key: r.Key, Value: r.Value, Timestamp: time.UnixMilli(r.Timestamp)}
 		for _, h := range r.Headers {
 			batch[i].Headers = append(batch[i].Headers, kgo.RecordHeader(h))
 		}

@@ -51,6 +51,8 @@ type Backend interface {
 	Leader(topic string, partition int32) (int32, error)
 
 	match.Source
+	// ProduceTo keeps the records' timestamps. Older releases of realkafka replace 0 with the current
+	// time.
 	ProduceTo(topic string, partition int32, records []partitionlog.Record) (int64, error)
 	DeleteRecordsTo(topic string, partition int32, offset int64) error
 	LogEnds(topic string, partition int32) (start, end int64, ok bool)

@@ -122,6 +122,9 @@ func (l registryLog) Read(from int64) ([]partitionlog.Record, error) {
 }
 
 func (l registryLog) Append(records []partitionlog.Record) error {
+	for i := range records {
+		records[i].Timestamp = l.b.Now().UnixMilli()
+	}
 	_, err := l.b.ProduceTo(l.topic, 0, records)
 	return err
 }

@@ -64,7 +64,7 @@ func (p *Partition) append(now int64, batch []byte, o partitionlog.AppendOptions
 		return partitionlog.AppendResult{}, &partitionlog.AppendError{Code: int16(wire.UnknownTopicOrPartition), Reason: reason, LogStart: -1}
 	}
 	p.updateHighWatermark()
-	res, err := p.log.Append(now, batch, o)
+	res, err := p.log.Append(p.store.appendTime(p.log, now, batch), batch, o)
 	if err == nil && !res.Duplicate {
 		p.changed()
 		p.store.boundMemory(res.Bytes)

@@ -1,13 +1,14 @@
 package metadata
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
+
+const batchHeaderBytes = 61
 
 // ProduceTo appends records to a partition and returns the offset of the first. Like a producer,
 // it splits them into batches that the topic accepts. If a record is invalid, none is appended.
@@ -27,13 +28,13 @@ func (st *Store) ProduceInTransaction(name string, index int32, rec partitionlog
 	if err != nil {
 		return err
 	}
-	rec.Timestamp = cmp.Or(rec.Timestamp, st.Clock.NowMillis())
 	batch, err := partitionlog.BuildBatch([]partitionlog.Record{rec}, partitionlog.BatchOptions{Transactional: true, ProducerID: producerID})
 	if err != nil {
 		return err
 	}
 	now := st.Clock.RecordTime().UnixMilli()
 	code := p.Update(func(l *partitionlog.Log) wire.Code {
+		now := st.appendTime(l, now, batch)
 		verified, _ := l.BeginVerification(now, batch, 0)
 		// This origin needs no sequence numbers.
 		_, e := l.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator, Verification: verified})
@@ -67,12 +68,7 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	if err := st.checkRoom(name); err != nil {
 		return nil, err
 	}
-	timestamp, now := st.Clock.NowMillis(), st.Clock.RecordTime().UnixMilli()
-	for i := range recs {
-		if recs[i].Timestamp == 0 {
-			recs[i].Timestamp = timestamp
-		}
-	}
+	now := st.Clock.RecordTime().UnixMilli()
 	p.mu.Lock()
 	cfg := p.log.Config()
 	p.mu.Unlock()
@@ -89,7 +85,8 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	for _, batch := range batches[firstChecked:] {
 		duplicate = append(duplicate[:0], batch...)
 		empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
-		if _, e := empty.Append(now, duplicate, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}); e != nil {
+		o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}
+		if _, e := empty.Append(st.appendTime(empty, now, batch), duplicate, o); e != nil {
 			return nil, rejectedRecords(name, index, e)
 		}
 	}
@@ -132,7 +129,6 @@ func rejectedRecords(name string, index int32, e *partitionlog.AppendError) erro
 // buildBatches encodes records as one or more batches of at most limit bytes. A record that does
 // not fit gets a batch of its own.
 func buildBatches(recs []partitionlog.Record, limit int) ([][]byte, error) {
-	const batchHeaderBytes = 61
 	room := limit - limit/16 - batchHeaderBytes // the topic's codec can enlarge random data
 	var batches [][]byte
 	for {

@@ -1,7 +1,6 @@
 package metadata
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 
@@ -19,14 +18,13 @@ func (st *Store) CheckRecord(topic string, r partitionlog.Record) error {
 	p.mu.Unlock()
 	codecs := st.Codecs.Get().(*partitionlog.Codecs)
 	defer st.Codecs.Put(codecs)
-	r.Timestamp = cmp.Or(r.Timestamp, st.Clock.NowMillis())
 	batch, err := partitionlog.BuildBatch([]partitionlog.Record{r}, partitionlog.BatchOptions{Codecs: codecs})
 	if err != nil {
 		return err
 	}
 	now := st.Clock.RecordTime().UnixMilli()
 	empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
-	_, rejected := empty.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs})
+	_, rejected := empty.Append(st.appendTime(empty, now, batch), batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs})
 	if rejected == nil {
 		return nil
 	}

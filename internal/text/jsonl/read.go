@@ -81,6 +81,7 @@ const (
 	warnUnit
 	warnLossy
 	warnArrays
+	warnEpoch
 )
 
 func (r *Reader) warn(kind warning, format string, args ...any) {

@@ -63,7 +63,8 @@ func (s *sender) add(r jsonl.Record) error {
 	}
 	s.checkDecoded(r.Line, "key", r.KeyForm)
 	s.checkDecoded(r.Line, "value", r.ValueForm)
-	if !r.Timestamp.IsZero() && (s.oldest.IsZero() || r.Timestamp.Before(s.oldest)) {
+	isPresent := r.Timestamp.IsZero() || r.Timestamp.UnixMilli() == 0
+	if !isPresent && (s.oldest.IsZero() || r.Timestamp.Before(s.oldest)) {
 		s.oldest = r.Timestamp
 	}
 	text, err := r.MarshalJSON()
