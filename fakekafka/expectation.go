@@ -4,6 +4,9 @@ import "github.com/fakekafka/fakekafka/internal/match"
 
 // Expectation is a list of expected records with a rule for order and duplicates. Create one with
 // [InOrder], [PerKey], [AnyOrder], [AtLeastOnce] or [AtMostOnce].
+//
+// An empty list checks nothing, and logs "cannot check" if the topic has unmatched records. To expect
+// no records, use [TopicHandle.RequireNoMore].
 type Expectation struct {
 	kind match.Kind
 	want []Record
@@ -14,6 +17,10 @@ type Expectation struct {
 func InOrder(records ...Record) Expectation { return Expectation{match.InOrder, records} }
 
 // PerKey expects these records in this order for each key. Different keys may interleave.
+//
+// Kafka orders records only within a partition. PerKey therefore fails if the records that it accepts
+// for one non-null key lie in several partitions, unless they are expected there with [Record.On].
+// If the topic has grown, or that is unknown, it logs "cannot check" instead.
 func PerKey(records ...Record) Expectation { return Expectation{match.PerKey, records} }
 
 // AnyOrder expects one record for each of these, in any order.
@@ -28,6 +35,10 @@ func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLea
 // the whole topic, including records that earlier assertions have matched. An empty topic
 // satisfies it, so wait first, for example with [Cluster.AwaitIdle]. RequireNoMore accepts a first
 // copy that arrives later, but not a second, even if another assertion has matched it.
+//
+// It logs "cannot check" if it passes although a duplicate may be hidden from it: records have been
+// deleted, a copy is behind an open transaction, or an expected record cannot match as it is
+// written. docs/records.md lists the cases.
 //
 // An assertion that passes marks the records that it has found, so a later assertion cannot match
 // them. To combine AtMostOnce with [AtLeastOnce], assert AtLeastOnce first.

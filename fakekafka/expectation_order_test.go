@@ -41,5 +41,5 @@ func TestPerKeyFailsEarlyOnFirstPartition(t *testing.T) {
 	require.NoError(t, ctx.Err())
 
 	go func() { _ = orders.Produce(fakekafka.KV("bob", "1").On(0)) }()
-	orders.AwaitRecords(t, fakekafka.PerKey(fakekafka.KV("bob", "1"), fakekafka.KV("bob", "2"))) // partition 0 comes first
+	orders.AwaitRecords(t, fakekafka.PerKey(fakekafka.KV("bob", "1").On(0), fakekafka.KV("bob", "2").On(1))) // partition 0 comes first
 }

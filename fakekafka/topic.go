@@ -76,6 +76,9 @@ func (t *TopicHandle) Partitions() int {
 // RequireNoMore fails the test if the topic holds a record that no Await or Require call has seen.
 // It first lets the brokers process what clients have already written, except for requests that the
 // test holds, pauses or delays. Call AwaitIdle before it to wait for consumers too.
+//
+// It logs "cannot check" if it passes although an unmatched record has been deleted, or is in or
+// behind an open transaction under [TopicHandle.ReadCommitted].
 func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	tb.Helper()
 	t.k.drain(tb)

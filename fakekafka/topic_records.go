@@ -91,7 +91,8 @@ func (t *TopicHandle) AwaitMatches(tb testing.TB, e Expectation) []Record {
 }
 
 // AwaitCount waits for n records that no earlier call has matched, marks them as matched and
-// returns them, partition by partition in offset order.
+// returns them, partition by partition in offset order. A count of 0 checks nothing; use
+// [TopicHandle.RequireNoMore] to expect no records.
 func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
 	tb.Helper()
 	return publicRecords(t.await(tb, match.Expectation{Kind: match.Count, N: n}))
@@ -100,13 +101,15 @@ func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
 // Has is AwaitRecords with a context and an error.
 func (t *TopicHandle) Has(ctx context.Context, e Expectation) error {
 	t.k.hint(ignoredPartitionHint(e.want))
-	_, err := t.until(ctx, e.internal())
+	_, unchecked, err := t.until(ctx, e.internal())
+	t.k.hint(unchecked)
 	return err
 }
 
 // Take is AwaitCount with a context and an error.
 func (t *TopicHandle) Take(ctx context.Context, n int) ([]Record, error) {
-	records, err := t.until(ctx, match.Expectation{Kind: match.Count, N: n})
+	records, unchecked, err := t.until(ctx, match.Expectation{Kind: match.Count, N: n})
+	t.k.hint(unchecked)
 	return publicRecords(records), err
 }
 
@@ -126,22 +129,25 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 		}
 		tb.Fatal(t.mismatchError(want, t.explain(err, w)))
 	}
+	logHint(tb, search.Unchecked())
 	logHint(tb, t.view().AbortedWarning())
 }
 
 func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
 	tb.Helper()
+	var unchecked string
 	t.k.await(tb, "", func(ctx context.Context) (err error) {
-		records, err = t.until(ctx, e)
+		records, unchecked, err = t.until(ctx, e)
 		return err
 	})
+	logHint(tb, unchecked)
 	logHint(tb, t.view().AbortedWarning())
 	return records
 }
 
 // until matches on the caller's goroutine, because predicates and decoders are user code. Only the
-// check for new records runs on the control loop.
-func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, _ error) {
+// check for new records runs on the control loop. The caller logs unchecked.
+func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, unchecked string, _ error) {
 	search, differs := t.view().Search(e), false
 	check := func(last bool) (wait.Result, string) {
 		if last {
@@ -167,15 +173,15 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	w := diagnose.Wait{For: diagnose.Records}
 	switch {
 	case err == nil:
-		return records, nil
+		return records, search.Unchecked(), nil
 	case !differs:
-		return nil, t.explain(err, w)
+		return nil, "", t.explain(err, w)
 	case !search.Valid():
 		w.For = diagnose.ProcessesOnly
 	default:
 		w.Mismatch = search.Final()
 	}
-	return nil, t.mismatchError(e, t.explain(err, w))
+	return nil, "", t.mismatchError(e, t.explain(err, w))
 }
 
 // explain completes the error of a call about the topic's records with its causes.
@@ -206,13 +212,15 @@ func (t *TopicHandle) mismatch(diff string) string {
 func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	tb.Helper()
 	topic := strings.TrimSuffix(t.text(), ",")
-	switch unmatched, err := t.view().Unmatched(); {
+	switch unmatched, unchecked, err := t.view().Unmatched(); {
 	case err != nil:
 		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
 	case unmatched != "":
 		err := fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
 		err = t.explain(err, diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: true})
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
+	default:
+		logHint(tb, unchecked)
 	}
 }
 

@@ -44,7 +44,7 @@ type cluster struct {
 	consumerGroups bool
 
 	mu      sync.Mutex
-	created map[string][16]byte // topic IDs by name
+	created map[string]creation // by topic name
 	failure error
 	closed  bool
 }
@@ -57,7 +57,7 @@ func connect(seeds []string, opts []kgo.Opt) (*cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s=%s: %w", EnvBootstrap, strings.Join(seeds, ","), err)
 	}
-	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string][16]byte{}}
+	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string]creation{}}
 	var resp *kmsg.MetadataResponse
 	err = c.retry(func(ctx context.Context) error {
 		versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, client)

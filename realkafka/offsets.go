@@ -54,15 +54,19 @@ func (c *cluster) bounds(ctx context.Context, topic string, partitions ...int32)
 
 func (c *cluster) Extent(topic string) (extent match.Extent, err error) {
 	err = c.withTopic(topic, 0, func(ctx context.Context, t topicMetadata) (err error) {
-		var all []int32
-		for _, p := range t.Partitions {
-			all = append(all, p.Partition)
-		}
-		extent.ID = t.TopicID
-		extent.Partitions, err = c.bounds(ctx, topic, all...)
+		created, isOurs := c.createdAs(topic)
+		extent.ID, extent.NeverGrown = t.TopicID, isOurs && created == creation{t.TopicID, len(t.Partitions)}
+		extent.Partitions, err = c.bounds(ctx, topic, partitionsOf(t)...)
 		return err
 	})
 	return extent, err
+}
+
+func partitionsOf(t topicMetadata) (all []int32) {
+	for _, p := range t.Partitions {
+		all = append(all, p.Partition)
+	}
+	return all
 }
 
 func (c *cluster) offset(topic string, partition int32, timestamp int64, isolation int8) (offset int64, err error) {

@@ -20,6 +20,10 @@ type span struct {
 
 // scan calls visit for each record of the span, except markers, until it returns false.
 func (c *cluster) scan(ctx context.Context, s span, isolation int8, visit func(*kgo.Record) bool) error {
+	return c.scanWithMarkers(ctx, s, isolation, func(r *kgo.Record) bool { return r.Attrs.IsControl() || visit(r) })
+}
+
+func (c *cluster) scanWithMarkers(ctx context.Context, s span, isolation int8, visit func(*kgo.Record) bool) error {
 	level := kgo.ReadUncommitted()
 	if isolation == readCommitted {
 		level = kgo.ReadCommitted()
@@ -29,7 +33,7 @@ func (c *cluster) scan(ctx context.Context, s span, isolation int8, visit func(*
 		if err != nil {
 			return err
 		}
-		opts := kgo.ProcessFetchPartitionOpts{Offset: s.from, IsolationLevel: level, Topic: *s.topic.Topic, Partition: s.partition}
+		opts := kgo.ProcessFetchPartitionOpts{Offset: s.from, IsolationLevel: level, Topic: *s.topic.Topic, Partition: s.partition, KeepControlRecords: true}
 		fetched, next := kgo.ProcessFetchPartition(opts, raw, kgo.DefaultDecompressor(), nil)
 		switch {
 		case fetched.Err != nil:

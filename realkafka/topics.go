@@ -87,11 +87,17 @@ func (c *cluster) Leader(topic string, partition int32) (int32, error) {
 	return t.Partitions[partition].Leader, nil
 }
 
-func (c *cluster) createdID(topic string) (id [16]byte, ok bool) {
+// creation describes a topic as this connection has created it.
+type creation struct {
+	id         [16]byte
+	partitions int
+}
+
+func (c *cluster) createdAs(topic string) (created creation, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id, ok = c.created[topic]
-	return id, ok
+	created, ok = c.created[topic]
+	return created, ok
 }
 
 func notOurs(topic string) error {
@@ -104,7 +110,7 @@ func (c *cluster) checkOurs(topic string, partition int32) error {
 	if err != nil {
 		return err
 	}
-	if id, ok := c.createdID(topic); !ok || id != t.TopicID {
+	if created, ok := c.createdAs(topic); !ok || created.id != t.TopicID {
 		return notOurs(topic)
 	}
 	return nil
@@ -139,7 +145,7 @@ func (c *cluster) CreateTopicNow(spec backend.TopicSpec) error {
 		return fmt.Errorf("creating topic %q: %w", spec.Name, err)
 	}
 	c.mu.Lock()
-	c.created[spec.Name] = id
+	c.created[spec.Name] = creation{id, int(spec.Partitions)}
 	c.mu.Unlock()
 	return c.ready(spec.Name, int(spec.Partitions))
 }
@@ -185,10 +191,11 @@ func (c *cluster) create(spec backend.TopicSpec) (id [16]byte, err error) {
 
 // DeleteTopicNow deletes by topic ID, so another topic that has taken the name is safe.
 func (c *cluster) DeleteTopicNow(topic string) error {
-	id, ok := c.createdID(topic)
+	created, ok := c.createdAs(topic)
 	if !ok {
 		return notOurs(topic)
 	}
+	id := created.id
 	err := c.submit(topicChange{
 		topic: topic,
 		send: func(ctx context.Context, to kmsg.Requestor) error {

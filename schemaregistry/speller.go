@@ -74,6 +74,20 @@ func (s *speller) Respell(text []byte, subset bool) (all []schemas.Spelling, err
 	return all, err
 }
 
+func (s *speller) Check(text []byte, subset bool) error {
+	if written, _ := s.written(text); written != nil {
+		return nil
+	}
+	if !subset {
+		_, err := s.schema.Encode(text, s.message(), format.NoLimit)
+		return err
+	}
+	if c, ok := s.schema.(format.PartChecker); ok {
+		return c.CheckPart(text, s.message())
+	}
+	return nil
+}
+
 // written returns the comparable form of the record that text would become, or nil.
 func (s *speller) written(text []byte) (_ []byte, asString bool) {
 	payload, err := s.schema.Encode(text, s.message(), format.NoLimit)

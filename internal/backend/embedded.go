@@ -40,7 +40,25 @@ func (e Embedded) Extent(topic string) (match.Extent, error) {
 		// Below min.insync.replicas the log grows past the high watermark.
 		o.End = e.Meta.EndOfRecords(topic, p, o.End)
 	}
+	if t := e.Meta.Load().Topic(topic); t != nil {
+		extent.NeverGrown = t.Grown.IsZero() && !t.Restored
+	}
 	return extent, err
+}
+
+// Deleted implements match.Historian.
+func (e Embedded) Deleted(topic string, readCommitted bool) (map[int32][]match.Span, error) {
+	t := e.Meta.Load().Topic(topic)
+	if t == nil {
+		return nil, errors.New("the topic no longer exists")
+	}
+	deleted := map[int32][]match.Span{}
+	for _, p := range t.Partitions {
+		for _, s := range p.DeletedRecords(readCommitted) {
+			deleted[p.Index] = append(deleted[p.Index], match.Span(s))
+		}
+	}
+	return deleted, nil
 }
 
 // Read implements match.Source.

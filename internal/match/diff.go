@@ -27,6 +27,9 @@ func (v *evaluation) diff() string {
 	case InOrder:
 		lines = v.diffInOrder()
 	case PerKey:
+		if v.final && v.spread != "" {
+			return v.diffSpread()
+		}
 		lines = v.diffPerKey()
 	case AnyOrder:
 		partners, _ := v.pairing.partners()
@@ -112,7 +115,7 @@ func (v *evaluation) diffPerKey() []string {
 		name, _ := v.queueOf(r)
 		return name == key
 	})
-	return slices.Concat([]string{head}, v.listUnpaired(ownMissing, ownOthers, 0), v.listUnpaired(missing, others, v.omitted))
+	return slices.Concat([]string{head}, v.listUnpaired(ownMissing, ownOthers, 0), v.listUnpaired(missing, others, v.omitted), v.noteSpread(misfit))
 }
 
 func split[T any](items []T, selects func(T) bool) (selected, rest []T) {

@@ -59,6 +59,12 @@ type evaluation struct {
 	comparesText bool   // some pattern has exact bytes that are not in a schema registry's wire format
 	undecided    string // why AtMostOnce cannot tell whether there is a duplicate
 
+	// These fields hold the evidence for the rule in unchecked.go.
+	firstUnmatched string  // the location of the first visible record that no assertion has matched
+	withheld       *Record // the first record that the search needs and cannot see yet
+	misses         misses  // for AtMostOnce
+	spread         string  // see Expectation.spreadKey
+
 	pairing  *pairing                    // for the kinds that ignore order
 	queues   map[string][]int            // for the ordered kinds: positions in Patterns, by plainQueue
 	encoded  map[string]map[string][]int // likewise for encoded keys, by dialect and keyName
@@ -83,6 +89,7 @@ func newEvaluation(e Expectation) *evaluation {
 		}
 	case AnyOrder, AtLeastOnce, AtMostOnce:
 		v.pairing = &pairing{index: newIndex(e.Patterns), duplicates: e.Kind == AtLeastOnce}
+		v.misses.patterns = e.Patterns
 		for i := range e.Patterns {
 			p := &e.Patterns[i]
 			v.comparesText = v.comparesText || p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
@@ -151,6 +158,7 @@ func (v *evaluation) add(r *Record) {
 		var matches bool
 		matches, r.accepted = v.pairing.add(r)
 		if v.Kind == AtMostOnce {
+			v.misses.observe(v.pairing.index, r, matches)
 			v.undecided = cmp.Or(v.undecided, v.blindTo(r))
 			v.final = v.final || v.undecided != "" || (matches && !r.accepted)
 			if !matches {

@@ -110,7 +110,7 @@ func TestSearchHoldsLittleOfALargeTopic(t *testing.T) {
 	require.False(t, ok)
 	require.True(t, search.Final(), "more records do not make room")
 
-	text, err := topic.Unmatched()
+	text, _, err := topic.Unmatched()
 	require.NoError(t, err)
 	require.Regexp(t, `^19998 records:\n.*offset 3\)\n(?s:.*)… and 19978 more$`, text, "a search without room marks nothing")
 }

@@ -3,7 +3,6 @@ package match
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
@@ -32,6 +31,8 @@ type Extent struct {
 	Partitions []Offsets
 	// Truncations lists, by partition, the end offset after each truncation, oldest first.
 	Truncations map[int32][]int64
+	// NeverGrown means that the topic is known to have had all its partitions from its creation.
+	NeverGrown bool
 }
 
 // Offsets are a partition's log start, last stable and end offsets.
@@ -104,6 +105,9 @@ type Search struct {
 	hold    func(bytes int) error
 	parses  bool // the search parses values as JSON
 
+	provesAbsence bool   // a record that the handle cannot see yet could make it fail
+	outlines      *index // see needs
+
 	state   *topicState
 	version int
 	extent  Extent
@@ -122,7 +126,7 @@ func (t Topic) Search(e Expectation) *Search {
 
 // newSearch is Search for an expectation that is compiled.
 func (t Topic) newSearch(e Expectation) *Search {
-	return &Search{topic: t, expectation: e, hold: t.Memory.Meter(), parses: e.comparesJSON()}
+	return &Search{topic: t, expectation: e, hold: t.Memory.Meter(), parses: e.comparesJSON(), provesAbsence: e.Kind == AtMostOnce}
 }
 
 // Step reports whether the expectation holds now. If so, it marks and returns the accepted records.
@@ -139,6 +143,9 @@ func (s *Search) Step() (accepted []*Record, ok bool) {
 		// precede an accepted record in both order and time. A second read with the same result rules
 		// that out.
 		isConfirmed := !s.dependsOnEarlierPartitions(accepted) || slices.Equal(before, accepted) || !s.Changed()
+		if isConfirmed && s.rejectsSpreadKey(accepted) {
+			break
+		}
 		if isConfirmed && s.commit(accepted) {
 			return accepted, true
 		}
@@ -160,7 +167,7 @@ func (s *Search) commit(accepted []*Record) bool {
 	}
 	s.state.mark(accepted)
 	if kind := s.expectation.Kind; kind == AtLeastOnce || kind == AtMostOnce {
-		s.state.standing = append(s.state.standing, standing{s.topic, s.expectation})
+		s.state.standing = append(s.state.standing, standing{s.topic, s.expectation, s.extent.Partitions})
 	}
 	return true
 }
@@ -218,6 +225,7 @@ func (s *Search) readPartition(p int32) error {
 	}
 	allMatched := from <= matched.from // so far
 	mu.Unlock()
+	isBlocked := false // by a record that may become visible later
 	err := s.topic.scan(p, from, func(r *Record) bool {
 		mu.Lock()
 		isMatched := matched.has(r.Offset)
@@ -225,8 +233,13 @@ func (s *Search) readPartition(p int32) error {
 			matched.skipTo(r.Offset)
 		}
 		mu.Unlock()
-		if !s.topic.visible(r) && r.Hidden != Aborted {
-			return false // it may become visible later
+		isPending := !s.topic.visible(r) && r.Hidden != Aborted
+		isBlocked = isBlocked || isPending
+		if isBlocked {
+			if s.provesAbsence && s.eval.withheld == nil && isPending && s.needs(r, isMatched) {
+				s.eval.withheld = r
+			}
+			return s.provesAbsence && s.eval.withheld == nil
 		}
 		s.next[p] = r.Offset + 1
 		if !s.topic.visible(r) || (isMatched && !includeMatched) {
@@ -234,6 +247,9 @@ func (s *Search) readPartition(p int32) error {
 		}
 		if s.invalid = s.makeRoomFor(r); s.invalid != nil {
 			return false
+		}
+		if !isMatched && s.eval.firstUnmatched == "" {
+			s.eval.firstUnmatched = r.location()
 		}
 		if s.ignores == nil || !s.ignores(r) {
 			s.eval.add(r)
@@ -258,61 +274,4 @@ func (s *Search) EarlyDiff() string {
 		s.eval.early = true
 	}
 	return s.Diff()
-}
-
-// Unmatched describes the records that no assertion has accepted, and the duplicates that an
-// earlier AtMostOnce forbids. It returns "" if there are none.
-func (t Topic) Unmatched() (string, error) {
-	extent, err := t.Source.Extent(t.Name)
-	if err != nil {
-		return "", err
-	}
-	state, _ := t.Tracker.state(t.Name, extent)
-	t.Tracker.mu.Lock()
-	earlier := slices.Clone(state.standing)
-	t.Tracker.mu.Unlock()
-	// Every AtMostOnce is checked against the whole topic, whichever assertions accepted the copies.
-	var broken []string
-	holding := earlier[:0]
-	for _, e := range earlier {
-		if e.Kind == AtMostOnce {
-			again := e.topic.newSearch(e.Expectation)
-			if err := again.read(); err != nil {
-				return "", err
-			}
-			if again.Final() {
-				broken = append(broken, t.Audience.Pick("an earlier AtMostOnce no longer holds: ", "an earlier at_most_once no longer holds: ")+
-					strings.TrimSpace(again.eval.diff()))
-				continue
-			}
-		}
-		holding = append(holding, e)
-	}
-	s := t.newSearch(Expectation{Kind: Count})
-	s.parses = slices.ContainsFunc(holding, standing.comparesJSON)
-	indexes := make([]*index, len(holding))
-	s.ignores = func(r *Record) bool {
-		for i, e := range holding {
-			if indexes[i] == nil {
-				indexes[i] = newIndex(e.Patterns)
-			}
-			seen := *r // as the handle of that assertion sees it
-			if e.topic.present(&seen); e.topic.visible(r) && len(indexes[i].lookup(&seen)) > 0 {
-				return true
-			}
-		}
-		return false
-	}
-	if err := s.read(); err != nil {
-		return "", err
-	}
-	s.eval.trim()
-	left, omitted := s.eval.records, s.eval.omitted
-	switch {
-	case len(left) == 0 && len(broken) == 0:
-		return "", nil
-	case len(left) == 0:
-		return "a duplicate:" + textfmt.Lines(append(broken, t.Uncommitted()...)), nil
-	}
-	return textfmt.Count(len(left)+omitted, "record") + ":" + textfmt.Lines(slices.Concat(list(left, omitted, "", s.eval.actual), broken, t.Uncommitted())), nil
 }

@@ -3,6 +3,7 @@ package match
 import (
 	"maps"
 	"slices"
+	"sort"
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -30,12 +31,29 @@ type topicState struct {
 type standing struct {
 	topic Topic
 	Expectation
+	read []Offsets // when it passed
+}
+
+// hasNewRecords reports whether the topic has records that the assertion could not see.
+func (s standing) hasNewRecords(now Extent) bool {
+	for p, o := range now.Partitions {
+		var before Offsets
+		if p < len(s.read) {
+			before = s.read[p]
+		}
+		if o.End != before.End || o.Stable != before.Stable {
+			return true
+		}
+	}
+	return false
 }
 
 // offsetSet holds all offsets below from, and those in more.
 type offsetSet struct {
 	from int64
 	more map[int64]bool
+	// skipped lists the offsets that skipTo has passed. They are matched only if they are in more.
+	skipped []Span
 
 	truncations int // applied so far
 }
@@ -45,6 +63,10 @@ func (s *offsetSet) truncate(end int64) {
 	s.truncations++
 	s.from = min(s.from, end)
 	maps.DeleteFunc(s.more, func(offset int64, _ bool) bool { return offset >= end })
+	s.skipped = slices.DeleteFunc(s.skipped, func(gap Span) bool { return gap.From >= end })
+	if n := len(s.skipped); n > 0 {
+		s.skipped[n-1].To = min(s.skipped[n-1].To, end)
+	}
 }
 
 func (s *offsetSet) has(offset int64) bool { return offset < s.from || s.more[offset] }
@@ -63,8 +85,31 @@ func (s *offsetSet) add(offset int64) {
 // skipTo moves from past a matched record that follows transaction markers or deleted offsets. No
 // record may lie between from and the offset.
 func (s *offsetSet) skipTo(offset int64) {
-	delete(s.more, offset)
-	s.from = max(s.from, offset+1)
+	if offset > s.from {
+		s.skipped = append(s.skipped, Span{s.from, offset})
+	}
+	if offset >= s.from {
+		delete(s.more, offset)
+		s.from = offset + 1
+	}
+}
+
+// firstUnmatched returns the first offset of a span that no assertion has matched.
+func (s *offsetSet) firstUnmatched(span Span) (int64, bool) {
+	first := func(gap Span) (int64, bool) {
+		offset, end := max(gap.From, span.From), min(gap.To, span.To)
+		for offset < end && s.more[offset] {
+			offset++
+		}
+		return offset, offset < end
+	}
+	i := sort.Search(len(s.skipped), func(i int) bool { return s.skipped[i].To > span.From })
+	for ; i < len(s.skipped) && s.skipped[i].From < span.To; i++ {
+		if offset, ok := first(s.skipped[i]); ok {
+			return offset, true
+		}
+	}
+	return first(Span{s.from, span.To})
 }
 
 func (s *topicState) matched(partition int32) *offsetSet {

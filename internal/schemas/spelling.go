@@ -12,6 +12,9 @@ type Speller interface {
 	// record if one of the results does. With subset, they may lack fields. An error means that
 	// some results are missing.
 	Respell(text []byte, subset bool) ([]Spelling, error)
+	// Check returns the reason why no record of this type can have a test's text. It returns nil if one
+	// can, or if that is unknown. With subset, the text may lack fields.
+	Check(text []byte, subset bool) error
 	// Dialect is equal for two Spellers if Respell gives the same results. It is not empty.
 	Dialect() string
 }

@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Mapping
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 from fakekafka import _values
 from fakekafka._aio import AsyncTopic
@@ -112,7 +112,8 @@ class Topic:
 
     def assert_no_more(self) -> None:
         """Fail if the topic has a record that nothing has matched."""
-        self._api.call("GET", self._path + "/check/no-more", isolation=self._isolation)
+        path = self._path + "/check/no-more"
+        _print_notes(self._api.call("GET", path, isolation=self._isolation))
 
     def _wait(self, body: object, timeout: Seconds | None) -> list[Record]:
         return self._match("wait", body, _values.wait_limit(timeout))
@@ -122,9 +123,13 @@ class Topic:
         result = self._api.call(
             "POST", path, body, isolation=self._isolation, timeout=timeout
         )
-        for note in result.get("notes", ()):
-            print(note, file=sys.stderr)
+        _print_notes(result)
         return [parse_record(record) for record in result.get("records", ())]
+
+
+def _print_notes(result: Any) -> None:
+    for note in result.get("notes", ()):
+        print(note, file=sys.stderr)
 
 
 def _expectation(expect: str, expected: tuple[Match | Data | None, ...]) -> object:

@@ -143,6 +143,7 @@ func (p *Partition) compact(now time.Time, room int64) (partitionlog.CompactResu
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	res, err := p.log.CompactWithin(now.UnixMilli(), scratch, room)
+	p.mayHaveGaps = p.mayHaveGaps || res.RecordsRemoved > 0
 	p.changed()
 	return res, err
 }

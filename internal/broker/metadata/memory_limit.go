@@ -151,6 +151,7 @@ func (p *Partition) boundedSize(now time.Time, limit int64) int64 {
 	p.log.Roll(now.UnixMilli())
 	for _, at := range []int64{now.UnixMilli(), now.UnixMilli() + cfg.DeleteRetentionMs} {
 		res, err := p.log.Compact(at, p.store.LoopCodecs())
+		p.mayHaveGaps = p.mayHaveGaps || res.RecordsRemoved > 0
 		p.compacted = res.BytesAfter // excludes the records after an open transaction
 		if err != nil {
 			p.compacted = p.log.Size()

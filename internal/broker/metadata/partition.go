@@ -37,6 +37,9 @@ type Partition struct {
 	watchers []Watcher    // notified once, at the next change
 	blocked  []blockedReader
 
+	undelivered []undelivered // see deleted.go
+	mayHaveGaps bool          // compaction may have removed records
+
 	lastSize, lastStart int64     // of the log, at its last change
 	cleaningFailed      time.Time // the real time at which the cleaner last failed
 
@@ -137,7 +140,9 @@ func (p *Partition) ProducerState(id int64, epoch int16) (stale, open bool) {
 // such as deleting records, rolling a segment or writing a marker.
 func (p *Partition) Update(fn func(*partitionlog.Log) wire.Code) wire.Code {
 	return p.Inspect(func(l *partitionlog.Log) wire.Code {
+		end := l.End()
 		code := fn(l)
+		p.noteMarkers(end)
 		p.changed()
 		return code
 	})

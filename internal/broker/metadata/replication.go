@@ -92,8 +92,10 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 		r.corrupt[id] = slices.DeleteFunc(r.corrupt[id], func(base int64) bool { return base >= end })
 	}
 	p.Deliveries.Truncate(end)
+	p.forgetUndelivered(end)
 	if !s.uncleanlyElected {
 		p.rewriteMarkers(now, reopened)
+		p.noteMarkers(end)
 	}
 	p.changed() // the data directory must see the truncation before the next append
 	p.store.Journal.RecordAbout(p.Topic, journal.EventTruncated, fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",

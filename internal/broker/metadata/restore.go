@@ -85,7 +85,7 @@ func (st *Store) restoreTopic(key string, stored datadir.Topic) (*Topic, error) 
 	if stored.StaleOffsets {
 		st.storage.staleOffsets[stored.Name] = true
 	}
-	t := &Topic{Name: stored.Name, ID: [16]byte(id), Internal: protocol.IsInternal(stored.Name), Configs: st.Configs.Topic(stored.Name)}
+	t := &Topic{Name: stored.Name, ID: [16]byte(id), Internal: protocol.IsInternal(stored.Name), Configs: st.Configs.Topic(stored.Name), Restored: true}
 	st.addTo(m, t, assignments)
 	return t, nil
 }
@@ -100,6 +100,7 @@ func (st *Store) restorePartitions(t *Topic, stored datadir.Topic) {
 		s.Epoch = max(was.Epoch, st.attach(p)) + 1 // lets clients detect records lost in a power failure
 		p.setState(&s)
 		p.Deliveries.Restore(p.log.End())
+		p.mayHaveGaps = t.Configs.CleanupPolicyCompact
 		if t.Internal { // otherwise many short runs would never trigger a compaction
 			st.boundCoordinatorLogs(int(p.log.Size()))
 		}

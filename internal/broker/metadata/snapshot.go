@@ -39,6 +39,7 @@ type Topic struct {
 	MinISR     MinISR    // derived from Configs
 	Since      time.Time // when it was added to the cluster, in wall-clock time
 	Grown      time.Time // when partitions were last added, in wall-clock time; zero if never
+	Restored   bool      // it comes from the data directory, which does not store Grown
 }
 
 // Broker describes a broker as clients see it.

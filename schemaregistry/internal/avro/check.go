@@ -24,6 +24,22 @@ type checker struct {
 	// reached has the highest offset of the other choices, for each union and place. Only those
 	// beyond it count towards maxSteps, so a repeat is free whether or not it is remembered.
 	reached map[attempt]int
+	// partial lets a record lack any field.
+	partial bool
+}
+
+// CheckPart implements format.PartChecker.
+func (s *schema) CheckPart(document []byte, _ string) error {
+	v, err := jsontree.Read(string(document), maxDocumentDepth)
+	if err != nil {
+		return err
+	}
+	c := newChecker(len(document))
+	c.partial = true
+	if err := c.check(s.root, v, place{}); err != nil {
+		return s.inRoot(err)
+	}
+	return nil
 }
 
 const minRemembered = 16
@@ -110,6 +126,15 @@ func (c *checker) checkRecord(n *node, members []jsontree.Entry, at place) error
 		if _, ok := n.index[m.Key]; !ok && !at.inDefault {
 			return fmt.Errorf("unknown field %s", jsontree.Quote(m.Key))
 		}
+	}
+	if c.partial {
+		for _, m := range members {
+			f := n.fields[n.index[m.Key]]
+			if err := c.check(f.typ, m.Value, at); err != nil {
+				return inField(f.name, err)
+			}
+		}
+		return nil
 	}
 	return n.eachField(members, at, func(f *field, member jsontree.View, in place) error {
 		err := c.check(f.typ, member, in)

@@ -77,6 +77,12 @@ type Respeller interface {
 	Respell(document, payload []byte) []byte
 }
 
+// PartChecker is a [Schema] that can check an incomplete document.
+type PartChecker interface {
+	// CheckPart returns the error of Encode, except that the document may lack any field.
+	CheckPart(document []byte, message string) error
+}
+
 // Presenter is a [Schema] with values that people cannot read in the result of Decode.
 type Presenter interface {
 	// Present is like Decode, but writes dates, times and decimals in their usual notation. Encode

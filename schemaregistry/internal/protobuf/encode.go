@@ -22,7 +22,11 @@ import (
 
 // Encode converts the output of Decode, or standard Protobuf JSON, to message indexes and a message.
 func (s *schema) Encode(document []byte, message string, limit int) ([]byte, error) {
-	m, err := s.findMessage(message)
+	return (&encoder{schema: s, limit: limit}).document(document, message)
+}
+
+func (e *encoder) document(document []byte, message string) ([]byte, error) {
+	m, err := e.schema.findMessage(message)
 	if err != nil {
 		return nil, err
 	}
@@ -30,17 +34,24 @@ func (s *schema) Encode(document []byte, message string, limit int) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	data, err := (&encoder{schema: s, limit: limit}).message(m, value)
+	data, err := e.message(m, value)
 	if err != nil {
 		return nil, within(string(m.Name()), err)
 	}
 	return append(appendIndexes(nil, m), data...), nil
 }
 
+// CheckPart implements format.PartChecker.
+func (s *schema) CheckPart(document []byte, message string) error {
+	_, err := (&encoder{schema: s, limit: format.NoLimit, partial: true}).document(document, message)
+	return err
+}
+
 type encoder struct {
-	schema *schema
-	limit  int // for the size of the payload, and thus of each of its parts
-	depth  int
+	schema  *schema
+	limit   int // for the size of the payload, and thus of each of its parts
+	depth   int
+	partial bool // a message may lack required fields
 }
 
 func (e *encoder) message(descriptor protoreflect.MessageDescriptor, value any) ([]byte, error) {
@@ -100,7 +111,7 @@ func (e *encoder) assign(l *layout, members object) (map[*field]any, error) {
 		values[f] = members[name]
 	}
 	for _, f := range l.required {
-		if _, ok := values[f]; !ok {
+		if _, ok := values[f]; !ok && !e.partial {
 			return nil, within("."+f.name, errRequired)
 		}
 	}

@@ -1,0 +1,338 @@
+package fakekafka_test
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// recordVerdict is the result of an assertion on records.
+type recordVerdict string
+
+const (
+	passesSilently recordVerdict = "passes silently"
+	cannotCheck    recordVerdict = "logs cannot check"
+	failsTheTest   recordVerdict = "fails"
+)
+
+// verdictOf runs an assertion, and returns its verdict with the failure or the line.
+func verdictOf(t *testing.T, assertion func(testing.TB)) (recordVerdict, string) {
+	t.Helper()
+	tb := faketb.New(t)
+	tb.Stops(func() { assertion(tb) })
+	lines := slices.DeleteFunc(tb.Logs(), func(line string) bool { return !strings.Contains(line, "cannot check") })
+	switch {
+	case tb.Failed():
+		return failsTheTest, tb.Errors()
+	case len(lines) == 0:
+		return passesSilently, ""
+	}
+	require.Len(t, lines, 1)
+	return cannotCheck, lines[0]
+}
+
+// writeInTransaction appends a record to the open transaction of a producer, without a coordinator.
+func writeInTransaction(t *testing.T, k *fk.Cluster, topic string, producer int64, r fk.Record) {
+	t.Helper()
+	batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Key: r.Key, Value: r.Value, Timestamp: k.Now().UnixMilli()}},
+		partitionlog.BatchOptions{Transactional: true, ProducerID: producer})
+	require.NoError(t, err)
+	p := core.Of(k).Embedded().Meta.Load().Partition(topic, r.Partition)
+	_, rejected := p.Append(k.Now().UnixMilli(), batch, partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator})
+	require.Nil(t, rejected)
+}
+
+func endTransaction(t *testing.T, k *fk.Cluster, topic string, partition int32, producer int64, commit bool) {
+	t.Helper()
+	core.Of(k).Embedded().Meta.Load().Partition(topic, partition).Update(func(l *partitionlog.Log) wire.Code {
+		_, rejected := l.AppendMarker(k.Now().UnixMilli(), partitionlog.Marker{ProducerID: producer, Commit: commit})
+		require.Nil(t, rejected)
+		return wire.None
+	})
+}
+
+// modelRecord is a record that was written. The model keeps it after the broker has deleted it.
+type modelRecord struct {
+	fk.Record
+	producer                  int64 // of its open transaction, or 0
+	aborted, deleted, matched bool
+}
+
+// modelLimit is an AtMostOnce that has passed.
+type modelLimit struct {
+	want      fk.Record
+	committed bool
+	hasLogged bool
+}
+
+// recordModel runs a random history on a topic, and knows all that the history has written.
+type recordModel struct {
+	t       *testing.T
+	k       *fk.Cluster
+	topic   *fk.TopicHandle
+	rng     *rand.Rand
+	records []*modelRecord
+	limits  []modelLimit
+	grown   bool
+	history []string
+	seen    map[string]int // how often each assertion has had each verdict
+
+	// hasLostAbort means that a record was deleted and then aborted. The broker may count it as hidden.
+	hasLostAbort bool
+}
+
+func TestAssertionsOnRecordsAgainstAModel(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.ManualClock(time.Now()))
+	seen := map[string]int{}
+	for seed := range uint64(400) {
+		m := &recordModel{t: t, k: k, topic: k.Topic(fmt.Sprint("seed-", seed)), rng: rand.New(rand.NewPCG(seed, 0)), seen: seen}
+		m.topic.Create(1+m.rng.IntN(2), fk.With("cleanup.policy", "compact,delete"))
+		steps := []func(){m.write, m.write, m.write, m.write, m.end, m.end, m.remove, m.grow, m.take, m.take, m.take,
+			m.checkNoMore, m.checkNoMore, m.checkAtMostOnce, m.checkEmpty, m.checkPerKey}
+		for range 40 {
+			steps[m.rng.IntN(len(steps))]()
+		}
+		m.topic.Delete()
+	}
+	for _, assertion := range []string{"RequireNoMore", "AtMostOnce", "PerKey"} {
+		for _, v := range []recordVerdict{passesSilently, cannotCheck, failsTheTest} {
+			require.Greater(t, seen[assertion+" "+string(v)], 5, "%s %s too rarely", assertion, v)
+		}
+	}
+}
+
+func (m *recordModel) note(format string, args ...any) {
+	m.history = append(m.history, fmt.Sprintf(format, args...))
+}
+
+func (m *recordModel) anyPartition() int32 { return m.rng.Int32N(int32(m.topic.Partitions())) }
+
+func (m *recordModel) anyRecord() fk.Record {
+	return fk.KV(fmt.Sprint("k", m.rng.IntN(2)), fmt.Sprint("v", m.rng.IntN(2)))
+}
+
+func (m *recordModel) anyHandle() (_ *fk.TopicHandle, committed bool) {
+	if m.rng.IntN(2) == 0 {
+		return m.topic, false
+	}
+	m.note("with ReadCommitted:")
+	return m.topic.ReadCommitted(), true
+}
+
+func (m *recordModel) write() {
+	r := &modelRecord{Record: m.anyRecord().On(m.anyPartition()), producer: max(0, m.rng.Int64N(5)-2)}
+	r.Offset = m.topic.EndOffset(r.Partition)
+	if r.producer == 0 {
+		m.topic.Produce(r.Record)
+	} else {
+		writeInTransaction(m.t, m.k, m.topic.Name(), r.producer, r.Record)
+	}
+	m.note("producer %d writes %s at %d/%d", r.producer, r.Record, r.Partition, r.Offset)
+	m.records = append(m.records, r)
+}
+
+func (m *recordModel) end() {
+	open := m.where(func(r *modelRecord) bool { return r.producer != 0 })
+	if len(open) == 0 {
+		return
+	}
+	ended, commit := *open[m.rng.IntN(len(open))], m.rng.IntN(2) == 0
+	m.note("producer %d ends its transaction in %d, commit %t", ended.producer, ended.Partition, commit)
+	endTransaction(m.t, m.k, m.topic.Name(), ended.Partition, ended.producer, commit)
+	for _, r := range open {
+		if r.producer == ended.producer && r.Partition == ended.Partition {
+			r.producer, r.aborted = 0, !commit
+			m.hasLostAbort = m.hasLostAbort || (r.aborted && r.deleted)
+		}
+	}
+}
+
+func (m *recordModel) remove() {
+	if m.rng.IntN(2) == 0 {
+		m.note("compact")
+		m.topic.Compact()
+	} else {
+		p := m.anyPartition()
+		before := m.rng.Int64N(m.topic.EndOffset(p) + 1)
+		m.note("delete %d before %d", p, before)
+		m.topic.DeleteRecords(p, before)
+	}
+	left := m.topic.Records()
+	for _, r := range m.records {
+		r.deleted = !slices.ContainsFunc(left, r.isAt)
+	}
+}
+
+func (m *recordModel) grow() {
+	if m.rng.IntN(3) == 0 {
+		m.note("add a partition")
+		m.topic.AddPartitions(1)
+		m.grown = true
+	}
+}
+
+func (r *modelRecord) isAt(read fk.Record) bool {
+	return r.Partition == read.Partition && r.Offset == read.Offset
+}
+
+func (r *modelRecord) is(want fk.Record) bool { return r.String() == want.String() }
+
+// where returns records by partition and offset.
+func (m *recordModel) where(selects func(*modelRecord) bool) []*modelRecord {
+	found := slices.DeleteFunc(slices.Clone(m.records), func(r *modelRecord) bool { return !selects(r) })
+	slices.SortStableFunc(found, func(a, b *modelRecord) int { return cmp.Compare(a.Partition, b.Partition) })
+	return found
+}
+
+// counts reports whether a consumer has received the record, or may still receive it.
+func (r *modelRecord) counts(committed bool) bool { return !committed || !r.aborted }
+
+func (m *recordModel) isVisible(r *modelRecord, committed bool) bool {
+	isBlocked := committed && slices.ContainsFunc(m.records, func(open *modelRecord) bool {
+		return open.producer != 0 && open.Partition == r.Partition && open.Offset <= r.Offset
+	})
+	return r.counts(committed) && !r.deleted && !isBlocked
+}
+
+// isHidden reports whether the record may count although a handle cannot see it.
+func (m *recordModel) isHidden(r *modelRecord, committed bool) bool {
+	return r.counts(committed) && !m.isVisible(r, committed)
+}
+
+func (m *recordModel) unmatched(committed bool) []*modelRecord {
+	return m.where(func(r *modelRecord) bool { return !r.matched && m.isVisible(r, committed) })
+}
+
+func (m *recordModel) mark(accepted []fk.Record) {
+	for _, r := range m.records {
+		r.matched = r.matched || slices.ContainsFunc(accepted, r.isAt)
+	}
+}
+
+func (m *recordModel) take() {
+	topic, committed := m.anyHandle()
+	n := len(m.unmatched(committed))
+	if n > 0 {
+		n -= m.rng.IntN(n) / 2
+		m.note("take %d", n)
+		m.mark(topic.AwaitCount(faketb.New(m.t), n))
+	}
+}
+
+// expect runs an assertion, which must have one of the verdicts.
+func (m *recordModel) expect(name string, assertion func(testing.TB), allowed ...recordVerdict) recordVerdict {
+	got, text := verdictOf(m.t, assertion)
+	m.note("%s %s", name, got)
+	require.Contains(m.t, allowed, got, "%s\n%s\n%s", m.topic.Name(), strings.Join(m.history, "\n"), text)
+	m.seen[name+" "+string(got)]++
+	return got
+}
+
+// copies counts the copies of a limit's record: those that its handle sees, and all.
+func (m *recordModel) copies(l modelLimit) (visible, all int) {
+	return len(m.where(func(r *modelRecord) bool { return r.is(l.want) && m.isVisible(r, l.committed) })),
+		len(m.where(func(r *modelRecord) bool { return r.is(l.want) && r.counts(l.committed) }))
+}
+
+// mayMissCopy reports whether a hidden record is a copy, or has left no trace of its content.
+func (m *recordModel) mayMissCopy(l modelLimit) bool {
+	return len(m.where(func(r *modelRecord) bool { return m.isHidden(r, l.committed) && (r.deleted || r.is(l.want)) })) > 0
+}
+
+func (m *recordModel) checkAtMostOnce() {
+	topic, committed := m.anyHandle()
+	l := modelLimit{want: m.anyRecord(), committed: committed}
+	visible, _ := m.copies(l)
+	withAnotherKey := m.where(func(r *modelRecord) bool { return string(r.Value) == string(l.want.Value) && m.isVisible(r, committed) })
+	want := []recordVerdict{passesSilently}
+	switch {
+	case visible > 1:
+		want[0] = failsTheTest
+	case m.mayMissCopy(l), visible == 0 && len(withAnotherKey) > 1:
+		want[0] = cannotCheck
+	case m.hasLostAbort:
+		want = append(want, cannotCheck)
+	}
+	m.note("at most once %s:", l.want)
+	got := m.expect("AtMostOnce", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AtMostOnce(l.want))) }, want...)
+	if got != failsTheTest {
+		l.hasLogged = got == cannotCheck
+		m.limits = append(m.limits, l)
+	}
+}
+
+func (m *recordModel) checkNoMore() {
+	topic, committed := m.anyHandle()
+	isViolated := slices.ContainsFunc(m.unmatched(committed), func(r *modelRecord) bool {
+		return !slices.ContainsFunc(m.limits, func(l modelLimit) bool { return r.is(l.want) && m.isVisible(r, l.committed) })
+	})
+	mustLog := len(m.where(func(r *modelRecord) bool { return !r.matched && m.isHidden(r, committed) })) > 0
+	mayLog := m.hasLostAbort
+	for _, l := range m.limits {
+		visible, all := m.copies(l)
+		isViolated = isViolated || visible > 1
+		mustLog = mustLog || (all > 1 && !l.hasLogged)
+		mayLog = mayLog || m.mayMissCopy(l) || visible == 0
+	}
+	switch {
+	case isViolated:
+		m.expect("RequireNoMore", topic.RequireNoMore, failsTheTest)
+	case mustLog:
+		m.expect("RequireNoMore", topic.RequireNoMore, cannotCheck)
+	case mayLog:
+		m.expect("RequireNoMore", topic.RequireNoMore, cannotCheck, passesSilently)
+	default:
+		m.expect("RequireNoMore", topic.RequireNoMore, passesSilently)
+	}
+}
+
+func (m *recordModel) checkEmpty() {
+	topic, committed := m.anyHandle()
+	want := passesSilently
+	if len(m.unmatched(committed)) > 0 {
+		want = cannotCheck
+	}
+	m.expect("InOrder()", func(tb testing.TB) { topic.RequireRecords(tb, fk.InOrder()) }, want)
+	m.expect("AnyOrder()", func(tb testing.TB) { topic.AwaitRecords(tb, fk.AnyOrder()) }, want)
+	m.expect("AwaitCount(0)", func(tb testing.TB) { topic.AwaitCount(tb, 0) }, want)
+}
+
+func (m *recordModel) checkPerKey() {
+	topic, committed := m.anyHandle()
+	key, namesPartitions := string(m.anyRecord().Key), m.rng.IntN(4) == 0
+	next := slices.DeleteFunc(m.unmatched(committed), func(r *modelRecord) bool { return string(r.Key) != key })
+	if len(next) == 0 {
+		return
+	}
+	next = next[:len(next)-m.rng.IntN(len(next))/2]
+	var records []fk.Record
+	for _, r := range next {
+		want := fk.KV(key, string(r.Value))
+		if namesPartitions {
+			want = want.On(r.Partition)
+		}
+		records = append(records, want)
+	}
+	want := failsTheTest
+	switch {
+	case namesPartitions || next[0].Partition == next[len(next)-1].Partition:
+		want = passesSilently
+	case m.grown:
+		want = cannotCheck
+	}
+	m.note("per key %s, with On %t:", records, namesPartitions)
+	m.expect("PerKey", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.PerKey(records...))) }, want)
+}

@@ -1,0 +1,151 @@
+package fakekafka_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+)
+
+func requireVerdict(t *testing.T, want recordVerdict, fragment string, assertion func(testing.TB)) {
+	t.Helper()
+	got, text := verdictOf(t, assertion)
+	require.Equal(t, want, got, text)
+	require.Contains(t, text, fragment)
+}
+
+func TestAtMostOnceThatMatchesNothing(t *testing.T) {
+	t.Parallel()
+	const doc, prefix = `{"id":7}`, "\x00\x00\x00\x00\x2a"
+	strip := func(value []byte) (any, error) {
+		if text, ok := strings.CutPrefix(string(value), prefix); ok {
+			return []byte(text), nil
+		}
+		return nil, errors.New("no prefix")
+	}
+	at := time.Now()
+	unreachable := func(fk.Record) bool { panic("the predicate got a record with another key") }
+	for name, c := range map[string]struct {
+		written []fk.Record
+		decode  func([]byte) (any, error)
+		want    fk.Record
+		cause   string     // "" for no line
+		fixed   *fk.Record // follows the remedy, and finds the duplicate
+	}{
+		"null key expected":       {[]fk.Record{fk.KV("a", "x"), fk.KV("a", "x")}, nil, fk.V("x"), "differs only in its key", new(fk.V("x").AnyKey())},
+		"null key written":        {[]fk.Record{fk.V("x")}, nil, fk.KV("a", "x"), "differs only in its key", nil},
+		"misspelled key":          {[]fk.Record{fk.KV("a", doc), fk.KV("a", doc)}, nil, fk.JSON(doc).WithKey("A"), "differs only in its key", new(fk.JSON(doc).WithKey("a"))},
+		"encoded key":             {[]fk.Record{fk.KV(prefix+"a", "x")}, nil, fk.AnyRecord().WithKey("a"), "the key at partition 0 offset 0 looks encoded", nil},
+		"timestamp":               {[]fk.Record{fk.V("x").At(at), fk.V("x").At(at.Add(time.Second))}, nil, fk.V("x").At(at), "offset 1 differs from", new(fk.V("x").At(at).At(time.Time{}))},
+		"encoded value":           {[]fk.Record{fk.V(prefix + doc)}, nil, fk.JSON(doc), "no schema registry reads it", nil},
+		"encoded value, and text": {[]fk.Record{fk.V(prefix + "x")}, nil, fk.V("x"), "no schema registry reads it", nil},
+		"binary value":            {[]fk.Record{fk.V("\x08\x07"), fk.V("\x08\x07")}, nil, fk.JSON(doc), "is binary", new(fk.V("\x08\x07"))},
+		"all rejected":            {[]fk.Record{fk.V(doc), fk.Tombstone("a")}, strip, fk.JSON(doc), "the decoder failed: no prefix", nil},
+
+		"some rejected":       {[]fk.Record{fk.V("poison"), fk.V(prefix + `{"id":8}`)}, strip, fk.JSON(doc), "", nil},
+		"decoded":             {[]fk.Record{fk.V(prefix + doc)}, strip, fk.JSON(doc), "", nil},
+		"empty topic":         {nil, strip, fk.JSON(doc), "", nil},
+		"only tombstones":     {[]fk.Record{fk.Tombstone("a")}, strip, fk.JSON(doc), "", nil},
+		"other values":        {[]fk.Record{fk.V("text"), fk.V(`{"id":8}`)}, nil, fk.JSON(doc), "", nil},
+		"only text":           {[]fk.Record{fk.V("text\n")}, nil, fk.JSON(doc), "", nil},
+		"other encoded bytes": {[]fk.Record{fk.V(prefix + "y")}, nil, fk.V(prefix + "x"), "", nil},
+		"other keys":          {[]fk.Record{fk.KV("b", "x"), fk.KV("c", "x")}, nil, fk.KV("a", "x"), "", nil},
+		"its own key too":     {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "x"), fk.KV("a", "x")}, nil, fk.KV("a", "x"), "", nil},
+		"any value":           {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "y")}, nil, fk.AnyRecord().WithKey("a"), "", nil},
+		"predicate":           {[]fk.Record{fk.KV("b", "x")}, nil, fk.V("x").Where("unreachable", unreachable), "", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			topic := fk.Start(t, fk.Topic("out", 1)).Topic("out")
+			topic.Produce(c.written...)
+			if c.decode != nil {
+				topic = topic.Decode(c.decode)
+			}
+			want := cannotCheck
+			if c.cause == "" {
+				want = passesSilently
+			}
+			requireVerdict(t, want, c.cause, func(tb testing.TB) { topic.RequireRecords(tb, fk.AtMostOnce(c.want)) })
+			if c.fixed != nil {
+				requireVerdict(t, failsTheTest, "1 duplicate", func(tb testing.TB) { topic.RequireRecords(tb, fk.AtMostOnce(*c.fixed)) })
+			}
+		})
+	}
+}
+
+func TestRequireNoMoreAfterRetention(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("lost", 1), fk.Topic("seen", 1), fk.Topic("kept", 1, fk.With("retention.ms", "-1")))
+	for name, matched := range map[string]int{"lost": 1, "seen": 2, "kept": 1} {
+		k.Topic(name).Produce(fk.V("x"), fk.V("x"))
+		k.Topic(name).AwaitCount(t, matched)
+	}
+	k.FastForward(8 * 24 * time.Hour)
+	requireVerdict(t, cannotCheck, "cannot check topic lost for more records: offset 1 of partition 0 has been deleted", k.Topic("lost").RequireNoMore)
+	requireVerdict(t, passesSilently, "", k.Topic("seen").RequireNoMore)
+	requireVerdict(t, failsTheTest, "1 record", k.Topic("kept").RequireNoMore)
+}
+
+func TestDeletionsThatAtMostOnceDoesNotNeed(t *testing.T) {
+	t.Parallel()
+	out := fk.Start(t, fk.Topic("out", 2)).Topic("out")
+	out.Produce(fk.V("x").On(0))
+	out.RequireRecords(t, fk.AtMostOnce(fk.V("x")))
+	out.DeleteRecords(0, -1)
+	requireVerdict(t, passesSilently, "", out.RequireNoMore)
+	requireVerdict(t, passesSilently, "", func(tb testing.TB) { out.RequireRecords(tb, fk.AtMostOnce(fk.V("y").On(1))) })
+
+	out.Produce(fk.V("x").On(0))
+	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted, and may have held a copy", out.RequireNoMore)
+}
+
+func TestUserCodeGetsNoUncommittedRecord(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("out", 1))
+	writeInTransaction(t, k, "out", 1, fk.V("draft"))
+	out := k.Topic("out").ReadCommitted().Decode(func([]byte) (any, error) { panic("decoder") })
+	want := fk.AtMostOnce(fk.JSON(`1`), fk.Where("any", func(fk.Record) bool { panic("predicate") }))
+	requireVerdict(t, cannotCheck, "offset 0 yet (in an open transaction)", func(tb testing.TB) { out.RequireRecords(tb, want) })
+}
+
+func TestContextFormsLogWhatTheyCannotCheck(t *testing.T) {
+	t.Parallel()
+	tb := faketb.New(t)
+	out := fk.Start(tb, fk.Topic("out", 1)).Topic("out")
+	out.Produce(fk.KV("a", "x"))
+	require.NoError(t, out.Has(t.Context(), fk.AtMostOnce(fk.V("x"))))
+	_, err := out.Take(t.Context(), 0)
+	require.NoError(t, err)
+	require.Len(t, tb.Logs(), 2)
+	require.Contains(t, tb.Logs()[0], "cannot check topic out for duplicates")
+	require.Contains(t, tb.Logs()[1], "to expect no records, use RequireNoMore")
+}
+
+func TestPerKeyWithASpreadKey(t *testing.T) {
+	t.Parallel()
+	first, second := fk.KV("a", "1"), fk.KV("a", "2")
+	const spread = `the key "a" is in partitions 0 and 1, so no consumer receives its records in order`
+	start := func(options ...fk.Option) *fk.Cluster { return fk.Start(t, append(options, fk.Topic("out", 2))...) }
+	perKey := func(out *fk.TopicHandle, records ...fk.Record) func(testing.TB) {
+		return func(tb testing.TB) { out.AwaitRecords(tb, fk.PerKey(records...)) }
+	}
+
+	out := start().Topic("out")
+	out.Produce(first.On(0), second.On(1), fk.V("1").On(0), fk.V("2").On(1))
+	requireVerdict(t, failsTheTest, spread+"; give the producer a partitioner", perKey(out, first, second))
+	requireVerdict(t, failsTheTest, spread, perKey(out, second, first))
+	requireVerdict(t, passesSilently, "", perKey(out, fk.V("1"), fk.V("2")))
+	requireVerdict(t, passesSilently, "", perKey(out, first))
+	requireVerdict(t, passesSilently, "", perKey(out, second))
+
+	// A data directory does not store whether a topic has grown.
+	dir := fk.DataDir(t.TempDir())
+	k := start(dir)
+	k.Topic("out").Produce(first.On(0), second.On(1))
+	k.Close()
+	requireVerdict(t, cannotCheck, spread, perKey(start(dir).Topic("out"), first, second))
+}

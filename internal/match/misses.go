@@ -1,0 +1,178 @@
+package match
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
+)
+
+// misses collects the evidence that a pattern of AtMostOnce cannot match the records that it is
+// meant for. Other expectations fail in that case, but AtMostOnce passes.
+type misses struct {
+	patterns []Pattern
+	audience audience.Audience
+
+	anyTime, anyKey *index            // the patterns without that condition; built for the first miss
+	anyKeyOf        []*class          // by position in patterns; nil if it is not in anyKey
+	otherTime       string            // why the first record that differs only in its timestamp missed
+	firstKey        map[*class][]byte // of the first record that differs only in its key
+	otherKey        map[*class]string // the location of such a record that is probably meant
+
+	encodedKey, encodedValue string // the location of the first that no registry has decoded
+	unreadable               string // why the first binary or rejected value has no JSON form
+	hasPlainJSON             bool   // some value has a JSON form without a schema
+	dialects                 []origin
+}
+
+// observe takes each record of the topic, after x has looked it up.
+func (m *misses) observe(x *index, r *Record, matches bool) {
+	if x.comparesJSON && r.Value != nil {
+		m.observeValue(r)
+	}
+	if matches {
+		return
+	}
+	if m.encodedValue == "" && r.decode == nil && r.schemas == nil && schemas.Value.Framed(r.Value, r.Headers) {
+		m.encodedValue = r.location()
+	}
+	if m.encodedKey == "" && r.schemas == nil && schemas.Key.Framed(r.Key, r.Headers) {
+		m.encodedKey = r.location()
+	}
+	if m.anyKey == nil {
+		m.audience = r.audience
+		m.relax()
+	}
+	if m.otherTime == "" {
+		if found := m.anyTime.lookup(r); len(found) > 0 {
+			m.otherTime = fmt.Sprintf("the record at %s differs from the expected %s only in its timestamp; %s", r.location(), found[0].pattern,
+				m.audience.Pick("At(time.Time{}) removes that condition, which a record that was read also has", "omit the timestamp to accept any"))
+		}
+	}
+	for _, c := range m.anyKey.lookup(r) {
+		m.observeKey(c, r)
+	}
+}
+
+func (m *misses) observeValue(r *Record) {
+	switch doc := r.document(); {
+	case doc.source != nil:
+		if !slices.ContainsFunc(m.dialects, func(o origin) bool { return o.dialect == doc.dialect }) {
+			m.dialects = append(m.dialects, doc.origin)
+		}
+	case doc.err == nil:
+		m.hasPlainJSON = true
+	case m.unreadable != "":
+	case r.decode != nil:
+		m.unreadable = fmt.Sprintf("no value can be decoded, as at %s: %v; pass Decode a function for the topic's format", r.location(), doc.err)
+	case isBinary(r.Value):
+		m.unreadable = fmt.Sprintf("no value is JSON, and the one at %s is binary; %s", r.location(),
+			m.audience.Pick("use Decode, or expect its bytes", "expect its bytes"))
+	}
+}
+
+func isBinary(value []byte) bool {
+	return !utf8.Valid(value) || bytes.ContainsFunc(value, func(c rune) bool { return unicode.IsControl(c) && !unicode.IsSpace(c) })
+}
+
+// observeKey takes a record that differs from the patterns of c only in its key. One record with
+// another key is merely another record, so it counts only if it repeats or if a key is null.
+func (m *misses) observeKey(c *class, r *Record) {
+	first, seen := m.firstKey[c]
+	if !seen {
+		m.firstKey[c] = bytes.Clone(r.Key)
+	}
+	isNull := r.Key == nil || c.pattern.Key == nil
+	if m.otherKey[c] == "" && (isNull || (seen && sameBytes(first, r.Key))) {
+		m.otherKey[c] = r.location()
+	}
+}
+
+// relax builds the indexes. It leaves out a pattern that accepts any value, because every record
+// would resemble it, and one with predicates, because they may rely on the other conditions.
+func (m *misses) relax() {
+	m.anyTime, m.anyKey, m.anyKeyOf = newIndex(nil), newIndex(nil), make([]*class, len(m.patterns))
+	m.firstKey, m.otherKey = map[*class][]byte{}, map[*class]string{}
+	noKey := newSpellings(meaning{})
+	for i, p := range m.patterns {
+		if p.Mode == AnyValue || len(p.Predicates) > 0 {
+			continue
+		}
+		if !p.Timestamp.IsZero() {
+			relaxed := p
+			relaxed.Timestamp = time.Time{}
+			m.anyTime.add(&relaxed)
+		}
+		if !p.AnyKey {
+			p.AnyKey, p.JSONKey, p.key, p.keys = true, false, keyForm{}, noKey
+			m.anyKeyOf[i] = m.anyKey.add(&p)
+		}
+	}
+}
+
+// why returns the cause and the remedy, or "" if the topic merely holds other records.
+func (m *misses) why(p *pairing) string {
+	if m.anyKey == nil {
+		return "" // every record has matched
+	}
+	hasMatched := map[*class]bool{}
+	for _, c := range p.candidates {
+		for _, class := range c.classes {
+			hasMatched[class] = true
+		}
+	}
+	for i, class := range p.index.classOf {
+		if hasMatched[class] {
+			continue
+		}
+		if cause := cmp.Or(m.whyNoValue(class.pattern), m.whyNoKey(i)); cause != "" {
+			return fmt.Sprintf("the expected %s matches nothing, and %s", class.pattern, cause)
+		}
+	}
+	return m.otherTime
+}
+
+func (m *misses) whyNoValue(p *Pattern) string {
+	isText := p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
+	switch {
+	case m.encodedValue != "" && (p.isJSON() || isText):
+		return m.noRegistry(schemas.Value, m.encodedValue)
+	case !p.isJSON() || m.hasPlainJSON:
+		return ""
+	case len(m.dialects) == 0:
+		return m.unreadable
+	}
+	var first error
+	for _, o := range m.dialects {
+		err := o.source.Speller.Check(p.Value, p.Mode == JSONSubset)
+		if err == nil {
+			return ""
+		}
+		first = cmp.Or(first, err)
+	}
+	return fmt.Sprintf("it fits the schema of no record: %v; correct the expected JSON", first)
+}
+
+func (m *misses) whyNoKey(i int) string {
+	p := &m.patterns[i]
+	isText := !p.AnyKey && p.Key != nil && !schemas.Key.Framed(p.Key, p.Headers)
+	switch at := m.otherKey[m.anyKeyOf[i]]; {
+	case m.encodedKey != "" && isText:
+		return m.noRegistry(schemas.Key, m.encodedKey)
+	case at != "":
+		return fmt.Sprintf("the record at %s differs only in its key; correct the key, or %s", at,
+			m.audience.Pick("accept any with AnyKey()", "omit it to accept any"))
+	}
+	return ""
+}
+
+func (m *misses) noRegistry(part schemas.Part, location string) string {
+	return fmt.Sprintf("the %s at %s looks encoded, but no schema registry reads it; %s", part, location,
+		m.audience.Pick("check while the registry of package schemaregistry runs, or use Decode for values", "give the serializer the registry of -schema-registry"))
+}

@@ -1,0 +1,127 @@
+package match
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// This file has the rule for all assertions on records. An assertion fails if the records prove a
+// violation. If it passes although records were hidden from it, it returns one "cannot check" line
+// with the cause and the remedy. It does not fail then, because a correct test can look the same.
+
+// Span is the range of offsets from From up to, but not including, To.
+type Span struct{ From, To int64 }
+
+// Historian is a Source that knows which records are gone. It is optional, because released versions
+// of realkafka lack it. Without it, all offsets below the log start count as deleted records.
+type Historian interface {
+	// Deleted returns, by partition and in order, the offsets of deleted and compacted records. It
+	// omits the offsets that are known to have held transaction markers, and with readCommitted
+	// those of aborted records.
+	Deleted(topic string, readCommitted bool) (map[int32][]Span, error)
+}
+
+// Unchecked returns the "cannot check" line of a search whose last Step has passed, or "".
+func (s *Search) Unchecked() string {
+	t, e := s.topic, s.expectation
+	switch {
+	case len(e.Patterns)+e.N == 0 && s.eval.firstUnmatched != "":
+		// Only Go can ask this; the HTTP API rejects an empty expectation.
+		return t.cannotCheck("with an empty expectation",
+			"it passes although the record at "+s.eval.firstUnmatched+" is unmatched; to expect no records, use RequireNoMore")
+	case e.Kind == AtMostOnce && len(e.Patterns) > 0:
+		return t.cannotCheck("for duplicates", cmp.Or(s.whyWithheld(), s.whyDeletedCopy(), s.eval.misses.why(s.eval.pairing)))
+	case s.eval.spread != "":
+		return t.cannotCheck("for the order of each key", s.eval.spread+", and partitions may have been added in between; "+
+			t.Audience.Pick("give the expected records their partitions with On, or use AnyOrder", "give the expected records their partitions, or use any_order"))
+	}
+	return ""
+}
+
+// uncheckedRest is Unchecked for the search of [Topic.Unmatched].
+func (s *Search) uncheckedRest() string {
+	return s.topic.cannotCheck("for more records", cmp.Or(s.whyWithheld(), s.whyDeletedUnmatched()))
+}
+
+// cannotCheck formats the line. It returns "" if there is no cause.
+func (t Topic) cannotCheck(what, cause string) string {
+	if cause == "" {
+		return ""
+	}
+	return fmt.Sprintf("cannot check topic %s %s: %s", t.Name, what, cause)
+}
+
+// needs reports whether a record that the handle cannot see yet could make the search fail. It runs
+// no user code, which may rely on seeing only committed records.
+func (s *Search) needs(r *Record, isMatched bool) bool {
+	if s.expectation.Kind != AtMostOnce {
+		return !isMatched
+	}
+	if s.outlines == nil {
+		s.outlines = newIndex(nil)
+		for _, p := range s.expectation.Patterns {
+			p.Predicates = nil
+			if p.isJSON() && s.topic.Decode != nil {
+				p.Mode = AnyValue
+			}
+			s.outlines.add(&p)
+		}
+	}
+	return len(s.outlines.lookup(r)) > 0
+}
+
+func (s *Search) whyWithheld() string {
+	r := s.eval.withheld
+	if r == nil {
+		return ""
+	}
+	return fmt.Sprintf("a read_committed consumer does not receive the record at partition %d offset %d yet (%s); check when it is committed or aborted",
+		r.Partition, r.Offset, r.Hidden)
+}
+
+// whyDeletedCopy reports any deleted record in a partition of the patterns. A matched one counts too,
+// because it may have been the first copy.
+func (s *Search) whyDeletedCopy() string {
+	return s.whyDeleted("may have held a copy", func(partition int32, deleted Span) (int64, bool) {
+		return deleted.From, slices.ContainsFunc(s.expectation.Patterns, func(p Pattern) bool { return !p.HasPartition || p.Partition == partition })
+	})
+}
+
+func (s *Search) whyDeletedUnmatched() string {
+	return s.whyDeleted("was never matched", func(partition int32, deleted Span) (int64, bool) {
+		s.topic.Tracker.mu.Lock()
+		defer s.topic.Tracker.mu.Unlock()
+		return s.state.matched(partition).firstUnmatched(deleted)
+	})
+}
+
+// whyDeleted describes the first deleted offset that the search needs.
+func (s *Search) whyDeleted(relevance string, firstNeeded func(partition int32, deleted Span) (int64, bool)) string {
+	deleted, err := s.deleted()
+	if err != nil {
+		return "it is unknown whether records have been deleted: " + err.Error()
+	}
+	for p := range int32(len(s.extent.Partitions)) {
+		for _, span := range deleted[p] {
+			if offset, ok := firstNeeded(p, span); ok {
+				return fmt.Sprintf("offset %d of partition %d has been deleted, and %s; "+
+					"check before records are deleted, or keep them with retention.ms=-1 and cleanup.policy=delete", offset, p, relevance)
+			}
+		}
+	}
+	return ""
+}
+
+func (s *Search) deleted() (map[int32][]Span, error) {
+	if h, ok := s.topic.Source.(Historian); ok {
+		return h.Deleted(s.topic.Name, s.topic.ReadCommitted)
+	}
+	deleted := map[int32][]Span{}
+	for p, offsets := range s.extent.Partitions {
+		if offsets.Start > 0 {
+			deleted[int32(p)] = []Span{{0, offsets.Start}}
+		}
+	}
+	return deleted, nil
+}

@@ -1,0 +1,67 @@
+package realkafka_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/realkafka"
+)
+
+// logSpy records a test's log.
+type logSpy struct {
+	testing.TB
+	text string
+}
+
+func (s *logSpy) Log(args ...any) { s.text += fmt.Sprintln(args...) }
+
+// logged returns the log of an assertion that must pass.
+func logged(t *testing.T, assertion func(testing.TB)) string {
+	t.Helper()
+	tb := &logSpy{TB: t}
+	assertion(tb)
+	return tb.text
+}
+
+func TestRequireNoMoreSaysWhatWasHidden(t *testing.T) {
+	t.Parallel()
+	k := start(t, fk.Topic("hidden", 1, fk.With("cleanup.policy", "compact,delete")))
+	topic := k.Topic("hidden").ReadCommitted()
+	producer := client(t, k, kgo.TransactionalID("hidden"), kgo.DefaultProduceTopic("hidden"))
+	require.NoError(t, producer.BeginTransaction())
+	require.NoError(t, producer.ProduceSync(t.Context(), kgo.KeyStringRecord("a", "1")).FirstErr())
+	require.Contains(t, logged(t, topic.RequireNoMore), "does not receive the record at partition 0 offset 0 yet")
+
+	require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+	topic.AwaitCount(t, 1)
+	require.Empty(t, logged(t, topic.RequireNoMore), "a marker is not a deleted record")
+
+	topic.Produce(fk.KV("b", "1"))
+	topic.DeleteRecords(0, -1)
+	require.Contains(t, logged(t, topic.RequireNoMore), "has been deleted, and was never matched")
+}
+
+// The cleaner of a real cluster cannot be run on demand, so this test connects to an embedded one.
+func TestRequireNoMoreAfterCompaction(t *testing.T) {
+	embedded := fk.Start(t, fk.Topic("prices", 1, fk.With("cleanup.policy", "compact")))
+	t.Setenv(realkafka.EnvBootstrap, embedded.Bootstrap())
+	embedded.Topic("prices").Produce(fk.KV("a", "1"), fk.KV("b", "1"), fk.KV("b", "2"))
+	embedded.Topic("prices").Compact()
+	topic := start(t).Topic("prices")
+	topic.AwaitCount(t, 2)
+	require.Contains(t, logged(t, topic.RequireNoMore), "offset 1 of partition 0 has been deleted")
+}
+
+func TestPerKeyKnowsWhetherItsTopicHasGrown(t *testing.T) {
+	t.Parallel()
+	topic := start(t, fk.Topic("spread", 2)).Topic("spread")
+	topic.Produce(fk.KV("a", "1").On(0), fk.KV("a", "2").On(1))
+	check := func(tb testing.TB) { topic.RequireRecords(tb, fk.PerKey(fk.KV("a", "1"), fk.KV("a", "2"))) }
+	require.Contains(t, outcome(t, check), `the key "a" is in partitions 0 and 1`)
+	topic.AddPartitions(1)
+	require.Contains(t, logged(t, check), "cannot check topic spread for the order of each key")
+}
