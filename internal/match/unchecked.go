@@ -106,7 +106,7 @@ func (s *Search) whyDeleted(relevance string, firstNeeded func(partition int32, 
 		for _, span := range deleted[p] {
 			if offset, ok := firstNeeded(p, span); ok {
 				return fmt.Sprintf("offset %d of partition %d has been deleted, and %s; "+
-					"check before records are deleted, or keep them with retention.ms=-1 and cleanup.policy=delete", offset, p, relevance)
+					"check before retention, compaction or DeleteRecords removes records", offset, p, relevance)
 			}
 		}
 	}

@@ -300,6 +300,20 @@ def test_waits_leave_the_default_limit_to_the_broker(kafka, monkeypatch):
     assert ["timeout=" in path for path in paths] == [False, False, False, True]
 
 
+def test_assert_no_more_prints_what_it_cannot_check(
+    kafka: Broker, capsys: pytest.CaptureFixture[str]
+) -> None:
+    prices = kafka.topic("prices")
+    prices.create(configs={"cleanup.policy": "compact"})
+    prices.assert_no_more()
+    assert capsys.readouterr().err == ""
+    prices.produce("1", "2", key="tea")
+    prices.compact()
+    prices.wait_count(1)
+    prices.assert_no_more()
+    assert "cannot check topic prices for more records" in capsys.readouterr().err
+
+
 def test_compact(kafka: Broker) -> None:
     prices, plain = kafka.topic("prices"), kafka.topic("plain")
     prices.create(configs={"cleanup.policy": "compact"})
