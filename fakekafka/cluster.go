@@ -96,8 +96,8 @@ func (k *Cluster) Close() {
 	if k.core.Prefix != "" {
 		return
 	}
-	k.catchUp()
 	k.helper.Helper()
+	k.catchUp()
 	k.apps.crashAll()
 	k.logUncheckedLeaks()
 	k.core.StopRegistry()
