@@ -22,6 +22,11 @@ type opaqueError struct{ cause error }
 func (opaqueError) Error() string   { return "the consumer has ended" }
 func (e opaqueError) Unwrap() error { return e.cause }
 
+// codedError is an opaqueError that also has its own comparison.
+type codedError struct{ opaqueError }
+
+func (codedError) Is(target error) bool { return target == errPolling }
+
 var (
 	errDiskFull = errors.New("disk full")
 	errPolling  = errors.New("polling")
@@ -49,7 +54,16 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation with a label": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("%w: %w", errPolling, ctx.Err())
 	}},
+	"cancellation before a label": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("%w (%w)", errors.Join(ctx.Err(), ctx.Err()), errPolling)
+	}},
+	"cancellation with a code": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return codedError{opaqueError{fmt.Errorf("polling: %w", ctx.Err())}}
+	}},
 
+	"listed error": {want: "disk full", result: func(ctx context.Context) error {
+		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())
+	}},
 	"error":         {want: "disk full", result: func(context.Context) error { return errDiskFull }},
 	"joined error":  {want: "disk full", result: func(ctx context.Context) error { return errors.Join(errDiskFull, ctx.Err()) }},
 	"chained error": {want: "disk full", result: func(ctx context.Context) error { return errorList{errDiskFull, ctx.Err()} }},
@@ -190,6 +204,16 @@ func TestErrReportsAFunctionThatHasJustFailed(t *testing.T) {
 		require.Equal(t, errDiskFull, e.app.Err())
 		require.Error(t, e.first.Context().Err(), "the incarnation has not ended")
 	})
+}
+
+func TestErrWorksAfterItsBubbleHasEnded(t *testing.T) {
+	t.Parallel()
+	var app *fk.App
+	fk.Bubble(t, func(_ *testing.T, k *fk.Cluster) {
+		app = k.Go("worker", untilStopped(func(context.Context) error { return errDiskFull }))
+		app.Stop()
+	})
+	require.Equal(t, errDiskFull, app.Err())
 }
 
 // Close crashes the processes of scopes last, so the one in this test fails before its own crash.

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 )
 
@@ -50,9 +51,15 @@ func (p *Process) Crash() { p.in.Crash() }
 // releasing a database lock. Functions run in reverse order and must not call methods of the App.
 //
 // [App.Stop], [App.Crash] and a restart wait for fn. If it takes over a second, the test's log shows
-// where it was registered. The incarnation is already disconnected when fn runs, so close a Kafka
-// client with defer instead.
-func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn, p.app.k.callSite()) }
+// where it was registered. The incarnation is already disconnected when fn runs, so a Kafka client
+// that fn closes can retry for a minute. Close it with defer instead.
+func (p *Process) Cleanup(fn func()) {
+	var location string
+	if !goroutines.CalledByLibrary() { // a location in package external, for example, would mislead
+		location = p.app.k.callSite()
+	}
+	p.in.Cleanup(fn, location)
+}
 
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.

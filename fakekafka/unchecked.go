@@ -30,7 +30,11 @@ func (p *Process) logUnknownStatus() {
 // crashAtClose crashes the application because its cluster closes.
 func (a *App) crashAtClose() {
 	k, p := a.k, a.Process()
-	wasRunning := p != nil && p.Context().Err() == nil
+	wasRunning := p != nil && p.Context().Err() == nil && !p.in.HasFinished()
+	if wasRunning && k.core.Options.NoLeaks && !p.in.HasChild() && p.link.OpenConnections() > 0 {
+		k.logUnchecked(a.name, "NoLeaks cannot check the clients of process %q, because Close disconnects them; "+
+			"stop the process first, or leave Close to the end of the test", a.name)
+	}
 	a.Crash()
 	if !wasRunning || !p.in.Crashed() || !k.core.Options.NoProcessErrors || k.hasFaults() {
 		return

@@ -116,7 +116,7 @@ func TestNoLeaksLogsAClientThatCloseDisconnects(t *testing.T) {
 	}{
 		"open":         {want: `NoLeaks cannot check the clients that Close disconnects: "billing"`},
 		"closed":       {closes: true},
-		"of a process": {ofProcess: true},
+		"of a process": {ofProcess: true, want: `NoLeaks cannot check the clients of process "worker"`},
 		"no option":    {lax: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -151,6 +151,18 @@ func TestLeakThatFailsTheTestIsNotLoggedAsUnchecked(t *testing.T) {
 		dialBroker(t, k, "billing", k.Bootstrap()).Do(metadataRequest())
 		require.Contains(t, tb.End(), "still connected")
 		require.NotContains(t, strings.Join(tb.Logs(), "\n"), "cannot check")
+	})
+}
+
+func TestCloseLogsNothingForAnInstanceThatHasFinished(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		result := make(chan error)
+		e := startEndingTest(t, true, func(context.Context) error { return <-result })
+		result <- nil
+		synctest.Wait()
+		e.k.Close()
+		requireUnchecked(t, e.tb, "")
 	})
 }
 

@@ -73,6 +73,19 @@ func StartedBy(prefix string) bool {
 
 const module = "github.com/fakekafka/fakekafka/"
 
+// isLibrary reports whether a frame is in fakekafka, apart from its tests and examples.
+func isLibrary(f runtime.Frame) bool {
+	isUsage := strings.HasSuffix(f.File, "_test.go") || strings.HasPrefix(f.Function, module+"examples/")
+	return strings.HasPrefix(f.Function, module) && !isUsage
+}
+
+// CalledByLibrary reports whether fakekafka itself has called the function that calls it.
+func CalledByLibrary() bool {
+	var pc [1]uintptr
+	f, _ := runtime.CallersFrames(pc[:runtime.Callers(3, pc[:])]).Next()
+	return isLibrary(f)
+}
+
 // isUsers reports whether a frame is in the user's code: neither in Go, nor in a downloaded or vendored
 // module, nor in fakekafka.
 func isUsers(f runtime.Frame) bool {
@@ -80,7 +93,7 @@ func isUsers(f runtime.Frame) bool {
 		return false
 	}
 	if strings.HasPrefix(f.Function, module) {
-		return strings.HasSuffix(f.File, "_test.go") || strings.HasPrefix(f.Function, module+"examples/")
+		return !isLibrary(f)
 	}
 	// With -trimpath, a module that is replaced by a folder has a version too, usually a placeholder.
 	isLocal := strings.Contains(f.File, "@v0.0.0/") || strings.Contains(f.File, "-00010101000000-000000000000/")

@@ -3,6 +3,8 @@ package supervisor
 import (
 	"context"
 	"errors"
+	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,14 +35,12 @@ func mayBeCancellation(err error) bool {
 	}
 	var list errorList
 	if !errors.As(err, &list) {
-		return errors.Is(err, context.Canceled) && !errors.As(err, new(errorChain))
+		return errors.Is(err, context.Canceled) && !isChain(err)
 	}
-	all := slices.DeleteFunc(slices.Clone(list.Unwrap()), func(err error) bool { return err == nil })
-	// In fmt.Errorf("%w: %w", ErrPoll, err), the first error only describes the second.
-	if n := len(all); n > 0 && strings.HasSuffix(list.Error(), ": "+all[n-1].Error()) {
-		all = all[n-1:]
+	if isDescription(list) {
+		return slices.ContainsFunc(list.Unwrap(), mayBeCancellation)
 	}
-	return !slices.ContainsFunc(all, func(err error) bool { return !mayBeCancellation(err) })
+	return !slices.ContainsFunc(list.Unwrap(), func(err error) bool { return err != nil && !mayBeCancellation(err) })
 }
 
 // An errorList holds several errors, as the result of errors.Join does.
@@ -49,10 +49,32 @@ type errorList interface {
 	Unwrap() []error
 }
 
-// An errorChain is a list of errors that matches its first element, and unwraps to the others.
-type errorChain interface {
-	Is(error) bool
-	Unwrap() error
+// formattedList is the type that fmt.Errorf returns for several %w verbs.
+var formattedList = reflect.TypeOf(fmt.Errorf("%w%w", context.Canceled, context.Canceled))
+
+// isDescription reports whether the errors of a list probably describe one failure, as in
+// fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline in the format separates failures.
+func isDescription(list errorList) bool {
+	if reflect.TypeOf(list) != formattedList {
+		return false
+	}
+	format := list.Error()
+	for _, err := range list.Unwrap() {
+		format = strings.Replace(format, err.Error(), "", 1)
+	}
+	return !strings.ContainsAny(format, ";\n")
+}
+
+// isChain reports whether an error wraps a list that matches its first element, and unwraps to a list
+// of the others.
+func isChain(err error) bool {
+	for ; err != nil; err = errors.Unwrap(err) {
+		_, hasIs := err.(interface{ Is(error) bool })
+		if hasIs && reflect.TypeOf(errors.Unwrap(err)) == reflect.TypeOf(err) {
+			return true
+		}
+	}
+	return false
 }
 
 // contextTexts are those of the error and the causes of a stopped application's context.

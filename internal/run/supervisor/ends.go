@@ -70,6 +70,7 @@ func (s *Supervisor) handleResult(in *Incarnation, at situation) (restart bool) 
 		return false
 	}
 	s.noteFailure(err, strict)
+	in.noteHandled() // the test's logger may call Err
 	permanent := errors.As(err, new(startError))
 	cannotStart := permanent && !canceled
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {

@@ -42,7 +42,8 @@ type Incarnation struct {
 	err        error
 	inShutdown bool // it returned after it was told to stop, or after the end of the test
 
-	handled chan struct{} // closed when the supervisor has reported the result
+	handled   chan struct{} // closed when Supervisor.Err reflects the result
+	isHandled atomic.Bool   // the same, for a caller outside the channel's bubble
 }
 
 // A situation holds the facts that decide what the result of a function means.
@@ -124,13 +125,17 @@ func (in *Incarnation) end(crash bool) {
 func (in *Incarnation) run() {
 	defer close(in.returned)
 	defer in.program.Returned()
-	defer in.noteReturn()
 	finished := false
 	defer func() {
+		if finished {
+			in.noteReturn()
+			return
+		}
+		failure := &panicError{"the function called runtime.Goexit, as t.Fatal does; return an error or use t.Error"}
+		in.err = failure
+		in.noteReturn() // first, because a crash could arrive while the stack is printed
 		if p := recover(); p != nil {
-			in.err = &panicError{fmt.Sprintf("panic: %v\n%s", p, debug.Stack())}
-		} else if !finished {
-			in.err = &panicError{"the function called runtime.Goexit, as t.Fatal does; return an error or use t.Error"}
+			failure.text = fmt.Sprintf("panic: %v\n%s", p, debug.Stack())
 		}
 	}()
 	in.err = in.program.Run(in.Label.Apply(in.running))
@@ -165,6 +170,16 @@ func (in *Incarnation) failure() *situation {
 	defer in.mu.Unlock()
 	return in.failedIn
 }
+
+// noteHandled may be called more than once, but only by the supervisor's goroutine.
+func (in *Incarnation) noteHandled() {
+	if !in.isHandled.Swap(true) {
+		close(in.handled)
+	}
+}
+
+// HasFinished reports whether the function has returned nil.
+func (in *Incarnation) HasFinished() bool { return concurrent.Closed(in.returned) && in.err == nil }
 
 // panicError is the result of a function that did not return.
 type panicError struct{ text string }

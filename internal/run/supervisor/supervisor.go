@@ -157,7 +157,7 @@ func (s *Supervisor) Running() bool {
 // Err returns the most recent error of the application. If its function has just failed, Err waits
 // for Program.Drain, so that a caller who sees the error also sees the end of the incarnation.
 func (s *Supervisor) Err() error {
-	if _, in := s.state(); in != nil && in.failure() != nil {
+	if _, in := s.state(); in != nil && !in.isHandled.Load() && in.failure() != nil {
 		<-in.handled
 	}
 	s.mu.Lock()
@@ -307,7 +307,7 @@ func (s *Supervisor) supervise(t *term, in *Incarnation) {
 // await waits for the end of an incarnation and reports whether it needs a successor.
 func (s *Supervisor) await(in *Incarnation) (restart bool) {
 	defer in.cleanUp()
-	defer close(in.handled)
+	defer in.noteHandled()
 	var ending bool
 	select {
 	case <-in.returned:
