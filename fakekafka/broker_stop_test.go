@@ -77,6 +77,28 @@ func TestStopDeliversAResponseThatExceedsTheSocketsBuffer(t *testing.T) {
 	}, fk.Topic("o", 1))
 }
 
+// A client that learned that there is no leader would back off for seconds after a restart.
+func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		const hookTime = 500 * time.Millisecond
+		connected := dialRaw(t, k, "connected")
+		connected.Do(metadataRequest())
+		k.On(fk.Metadata).From("slow").Before(func(*fk.Call) { time.Sleep(hookTime) })
+		dialRaw(t, k, "slow").Send(metadataRequest())
+		synctest.Wait()
+		var restarting sync.WaitGroup
+		restarting.Go(func() { k.Broker(1).Restart() })
+		synctest.Wait()
+		late := dialRaw(t, k, "late")
+		late.Send(metadataRequest())
+		require.Equal(t, hookTime, timeOf(func() { connected.requireDisconnect(metadataRequest()) }))
+		require.Empty(t, late.AwaitClosed())
+		restarting.Wait()
+		dialRaw(t, k, "after").Do(metadataRequest())
+	})
+}
+
 func TestStopInAHook(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
@@ -86,6 +108,7 @@ func TestStopInAHook(t *testing.T) {
 		fetch.Version = 4 // the leader change ends its wait
 		consumer.Send(fetch)
 
+		k.Broker(1).Latency(time.Minute)
 		stopped := make(chan struct{})
 		k.On(fk.Metadata).From("bystander").Before(func(*fk.Call) { <-stopped })
 		dialRaw(t, k, "bystander").Send(metadataRequest())

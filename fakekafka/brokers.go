@@ -24,9 +24,10 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // are lost only if a stalled replica takes over or the election is unclean. With a single broker,
 // partitions have no leader until Start.
 //
-// Stop waits up to a second for the responses that are ready, that [BrokerHandle.Latency] delays, or
-// whose hook is running. It drops the requests that a hold, a pause or a Delay blocks. If a hook calls
-// Stop, it waits only for the hooks of the waiting requests that it ends.
+// Stop waits up to a second for running hooks and for the responses that are ready, including those
+// that [BrokerHandle.Latency] or [BrokerHandle.Bandwidth] delays. It drops the requests that a hold, a
+// pause or a Delay blocks. If a hook calls Stop, it does not wait for hooks that are already running,
+// and writes delayed responses at once.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.
@@ -53,8 +54,8 @@ func (b *BrokerHandle) Start() error {
 	return b.k.reportError(fmt.Sprintf(b.k.pick("Start of broker %d", "cannot start broker %d"), b.id), err)
 }
 
-// Restart calls Stop and then Start. That takes milliseconds, so clients may not notice an outage;
-// see [BrokerHandle.RestartAfter].
+// Restart calls Stop and then Start. That normally takes milliseconds, so clients may not notice an
+// outage; see [BrokerHandle.RestartAfter].
 func (b *BrokerHandle) Restart() error {
 	b.k.helper.Helper()
 	if err := b.Stop(); err != nil {

@@ -31,7 +31,7 @@ type PartitionInfo struct {
 // Topics returns a snapshot of every topic of the cluster or scope, sorted by name.
 func (k *Cluster) Topics() []TopicInfo {
 	var topics []TopicInfo
-	for _, name := range k.embedded().Meta.Load().TopicNames() {
+	for _, name := range k.embeddedNow().Meta.Load().TopicNames() {
 		if !k.owns(name) {
 			continue
 		}
@@ -45,7 +45,7 @@ func (k *Cluster) Topics() []TopicInfo {
 // Describe returns a snapshot of the topic. If the topic does not exist, it returns an error and
 // does not fail the test.
 func (t *TopicHandle) Describe() (TopicInfo, error) {
-	topic, partitions, err := t.k.embedded().Meta.DescribeTopic(t.name)
+	topic, partitions, err := t.k.embeddedNow().Meta.DescribeTopic(t.name)
 	if err != nil {
 		return TopicInfo{}, fmt.Errorf("fakekafka: %w", err)
 	}

@@ -38,7 +38,7 @@ func (t *TopicHandle) ISR(partition int32) []int {
 
 func (t *TopicHandle) state(call string, partition int32) *metadata.PartitionState {
 	t.k.helper.Helper()
-	s, err := t.k.embedded().Meta.PartitionState(t.name, partition)
+	s, err := t.k.embeddedNow().Meta.PartitionState(t.name, partition)
 	if err != nil {
 		_ = t.k.reportError(call+" of topic "+t.name, err)
 		return &metadata.PartitionState{}

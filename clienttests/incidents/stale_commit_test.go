@@ -94,7 +94,7 @@ func TestCommitOfATruncatedRecord(t *testing.T) {
 // A commit that the application builds without a leader epoch has Go's zero value. Only the handler's
 // reports tell it from the commit of the lost record.
 func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
-	const advice = "the commit has the leader epoch 0 of the removed records: commit each record with its own leader epoch, or with -1"
+	const advice = "the commit's leader epoch 0 is older than the record at its offset: commit each record with its own leader epoch, or with -1"
 	for _, tc := range []struct {
 		name    string
 		steps   string // see the switch below
@@ -108,10 +108,12 @@ func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
 		{"nothing is reported", "truncate produce", true},
 		{"only the lost record is reported", "report truncate produce", true},
 		{"only the lost record is reported, but late", "truncate produce report", true},
+		{"only the lost record is reported, after a rebalance", "truncate rebalance produce report", true},
+		{"only the lost record is reported, after an eviction", "truncate evict produce report", true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, c *cluster) {
-				member := []kgo.Opt{kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit()}
+				member := []kgo.Opt{kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit(), kgo.Balancers(kgo.RangeBalancer())}
 				g, cl := c.Group("g"), c.client(member...)
 				commit := func(epoch int32) {
 					require.NoError(t, cl.CommitRecords(c.ctx, &kgo.Record{Topic: "t", LeaderEpoch: epoch}))
@@ -126,6 +128,12 @@ func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
 						commit(0)
 					case "truncate":
 						require.NoError(t, c.follower(0).ElectUncleanAt(0))
+					case "rebalance":
+						require.NoError(t, g.Rebalance())
+						g.AwaitStable(t, 1)
+					case "evict":
+						require.NoError(t, g.Member(g.State().Leader).Evict())
+						g.AwaitStable(t, 1)
 					case "restart":
 						cl.Close()
 						cl = c.client(member...)
@@ -147,6 +155,46 @@ func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The commit is that of the lost records, which really had the epoch 0. Only the last new record is done.
+func TestCommitWithLeaderEpochZeroNeedsAReportOfEachRecord(t *testing.T) {
+	inBubble(t, func(t *testing.T, c *cluster) {
+		g, cl := c.Group("g"), c.client(kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit())
+		c.seed("ab")
+		require.NoError(t, c.expect(cl, "ab"))
+		g.MarkHandled("t", 0, 0)
+		g.MarkHandled("t", 0, 1)
+		require.NoError(t, c.follower(0).ElectUncleanAt(0))
+		c.seed("xy")
+		require.ErrorAs(t, c.expect(cl, "xy"), new(*kgo.ErrDataLoss))
+		g.MarkHandled("t", 0, 1)
+		require.NoError(t, cl.CommitRecords(c.ctx, &kgo.Record{Topic: "t", Offset: 1}))
+		g.RequireLag(t, 2)
+
+		g.MarkHandled("t", 0, 0)
+		require.NoError(t, cl.CommitUncommittedOffsets(c.ctx))
+		g.RequireLag(t, 0)
+		g.RequireHandled(t)
+	})
+}
+
+// The member has started behind the lost record, so its first report is of the new one.
+func TestCommitWithLeaderEpochZeroIfTheLostRecordWasNeverSent(t *testing.T) {
+	inBubble(t, func(t *testing.T, c *cluster) {
+		g := c.Group("g")
+		c.seed("a")
+		require.NoError(t, g.SetCommitted("t", map[int32]int64{0: 1}))
+		cl := c.client(kgo.ConsumeTopics("t"), kgo.ConsumerGroup("g"), kgo.DisableAutoCommit())
+		g.AwaitFetching(t)
+		require.NoError(t, c.follower(0).ElectUncleanAt(0))
+		time.Sleep(10 * time.Second) // the client finds that its offset is beyond the log
+		c.seed("x")
+		_ = c.expect(cl, "x") // it may also report the truncation
+		g.MarkHandled("t", 0, 0)
+		require.NoError(t, cl.CommitRecords(c.ctx, &kgo.Record{Topic: "t"}))
+		g.RequireLag(t, 0)
+	})
 }
 
 // The next owner trusts the stale commit, although its predecessor has only prefetched the new record.

@@ -27,9 +27,8 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		if !c.Loop.Do(func() { shutdown = c.beginShutdown(n); handOver() }) {
 			return eventloop.ErrClosed
 		}
-		const why = "the broker was stopped by the test"
-		shutdown.Respond(why)
-		n.Stop(why)
+		shutdown.Respond()
+		n.Stop("the broker was stopped by the test")
 		return nil
 	}
 	c.Loop.Do(func() { c.Groups.BrokerStops(id) })

@@ -39,7 +39,11 @@ func IsOutOfMemory(err error) bool {
 }
 
 // EmptyTopic deletes all records, whatever the topic's cleanup.policy.
-func (c *Cluster) EmptyTopic(topic string) error { return c.Embedded().Meta.EmptyTopic(topic) }
+func (c *Cluster) EmptyTopic(topic string) error {
+	b := c.Embedded()
+	b.CatchUp()
+	return b.Meta.EmptyTopic(topic)
+}
 
 // TopicDefaults returns auto.create.topics.enable and num.partitions.
 func (c *Cluster) TopicDefaults() (autoCreate bool, partitions int) {

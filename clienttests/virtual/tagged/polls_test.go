@@ -26,6 +26,9 @@ func TestConsecutiveWritesShareAPoll(t *testing.T) {
 			orders.Produce(fakekafka.KV(k.Name(orders.Name()), "x").At(k.Now()).On(int32(orders.Partitions() - 1)))
 			k.Group("other").MarkHandled("orders", 0, orders.EndOffset(0)-1)
 			k.ClientConfig("b")
+			k.Topics()
+			orders.ISR(0)
+			orders.Records()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -41,7 +41,9 @@ type Conn struct {
 	fetch  wire.FetchEncoder
 	mute   time.Duration // how long to stop reading after the next response, because of a quota
 
-	sendQueue *sendQueue // delayed responses; nil until the link has latency or a bandwidth limit
+	sendQueue    *sendQueue      // delayed responses; nil until the link has latency or a bandwidth limit
+	latencyEnded <-chan struct{} // closed by endLatency and by Close; the queue then delays nothing
+	endLatency   context.CancelFunc
 
 	// ahead carries the one frame that may be read while a request is parked. It is nil when no
 	// goroutine is reading ahead. reader holds the state of that goroutine.
@@ -66,15 +68,14 @@ type Conn struct {
 	survivesSkips     atomic.Bool
 	clientIdleTimeout atomic.Int64 // Profile.IdleTimeout, for other goroutines
 
-	closeAfterResponse concurrent.Pointer[string] // if set, the reason to close after the current response
-	closeOnce          sync.Once
-	ctx                context.Context
-	cancel             context.CancelFunc
-	done               <-chan struct{} // closed by Close, which ends all waits for this connection
-	reason             concurrent.Pointer[string]
-	dropped            concurrent.Pointer[time.Time] // see DroppedAt
-	closed             concurrent.Pointer[time.Time] // see ClosedAt
-	cutOff             atomic.Bool                   // see WasCutOff
+	closeOnce sync.Once
+	ctx       context.Context
+	cancel    context.CancelFunc
+	done      <-chan struct{} // closed by Close, which ends all waits for this connection
+	reason    concurrent.Pointer[string]
+	dropped   concurrent.Pointer[time.Time] // see DroppedAt
+	closed    concurrent.Pointer[time.Time] // see ClosedAt
+	cutOff    atomic.Bool                   // see WasCutOff
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -84,6 +85,8 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.done = c.ctx.Done()
+	latency, endLatency := context.WithCancel(c.ctx)
+	c.latencyEnded, c.endLatency = latency.Done(), endLatency
 	if _, tcp := nc.(*net.TCPConn); tcp { // the listener of ListenFunc may hide its socket
 		n.set.usesTCP.Store(true)
 		faketime.NoteConnection()
@@ -144,10 +147,8 @@ func (c *Conn) end(err error) {
 	if errors.As(err, &bad) && !isRetry {
 		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+c.remedy(err))
 	}
-	switch why := concurrent.Load(&c.closeAfterResponse); {
+	switch {
 	case concurrent.Load(&c.reason) != nil: // already closed, with a reason
-	case why != nil:
-		c.Close(*why)
 	case errors.Is(err, io.EOF):
 		c.CloseForClient()
 	default:
@@ -191,8 +192,8 @@ func (c *Conn) loop(frame []byte, err error) error {
 			continue
 		}
 		c.beginRequest() // first, so that a stop either waits for the request or prevents it
-		if c.closeIfStopping() {
-			return eventloop.ErrClosed
+		if c.server.isStopping.Load() {
+			return c.awaitStop()
 		}
 		c.passVirtualTime()
 		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix
@@ -207,9 +208,6 @@ func (c *Conn) loop(frame []byte, err error) error {
 		if c.rejected != nil {
 			c.awaitSent()
 			return c.rejected
-		}
-		if c.closeIfStopping() {
-			return eventloop.ErrClosed
 		}
 		c.endRequest()
 		c.touch()

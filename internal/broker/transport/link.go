@@ -13,7 +13,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -195,7 +194,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 {
 				wait = max(wait, 0) + c.server.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
-			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
+			if wait > 0 && !eventloop.SleepUnless(wait, c.latencyEnded) && !c.IsOpen() {
 				return
 			}
 			if err := c.writeFrame(d.turn, out, d.b); err != nil {
@@ -204,7 +203,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			}
 			u.written(d)
 			c.changeState(func(s *connState) { s.delayed-- })
-			if concurrent.Load(&c.closeAfterResponse) != nil {
+			if c.server.isStopping.Load() {
 				c.server.set.Loop.Notify()
 			}
 		}

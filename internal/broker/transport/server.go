@@ -24,7 +24,8 @@ type Server struct {
 
 	link link
 
-	Killed atomic.Bool // it was stopped without a controlled shutdown and has not restarted
+	Killed     atomic.Bool // it was stopped without a controlled shutdown and has not restarted
+	isStopping atomic.Bool // from Shutdown.Respond until the next start
 
 	mu      sync.Mutex
 	sockets map[*Listener]net.Listener // nil while stopped
@@ -71,6 +72,7 @@ func (n *Server) open() error {
 		n.set.Ports.Reopened(l.binding(n.ID).Bind.Port)
 	}
 	n.set.hooks.Starting(n.ID)
+	n.isStopping.Store(false)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.sockets, n.stopped = sockets, make(chan struct{})

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -37,15 +36,19 @@ func (n *Server) BeginShutdown() *Shutdown {
 	return s
 }
 
-// Respond keeps the connections from beginning another request, and waits up to drainTimeout until
-// they have written the responses that they can. Call it after the leaders have moved.
-func (s *Shutdown) Respond(why string) {
-	for _, c := range s.conns {
-		concurrent.Store(&c.closeAfterResponse, &why)
-	}
+// Respond keeps the broker from beginning another request, and waits up to drainTimeout until it has
+// written the responses that it can. Call it after the leaders have moved, and then stop the server.
+func (s *Shutdown) Respond() {
+	s.server.isStopping.Store(true)
 	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
-	// sync.Once. Only the hooks of the requests that the stop ends are then waited for.
+	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
+	// mutex also stops the time of a bubble, so the delayed responses are written at once.
 	isFromHook := eventloop.InCallback()
+	if isFromHook {
+		for _, c := range s.conns {
+			c.endLatency()
+		}
+	}
 	isDone := func(c stoppingConn) bool { return !c.owesResponse(!isFromHook || c.wasWaiting) }
 	ns := s.server.set
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
@@ -73,13 +76,10 @@ func (c *Conn) owesResponse(withHooks bool) bool {
 	return c.IsOpen() && (s.delayed > 0 || s.phase == writing || (s.phase == handling && isAdvancing))
 }
 
-// closeIfStopping closes the connection of a stopping broker, once its delayed responses are written.
-// It reports whether it has done so.
-func (c *Conn) closeIfStopping() bool {
-	why := concurrent.Load(&c.closeAfterResponse)
-	if why != nil {
-		c.awaitSent()
-		c.Close(*why)
-	}
-	return why != nil
+// awaitStop blocks a request that arrives during a shutdown until its connection is closed. A client
+// that was served, or disconnected early, would find no leader during a restart and back off for seconds.
+func (c *Conn) awaitStop() error {
+	c.Waits(ForTimer, nil)
+	<-c.done
+	return eventloop.ErrClosed
 }

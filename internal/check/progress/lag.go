@@ -211,7 +211,7 @@ func (l Lag) String() string {
 			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
 		}
 		if p.position.ByEpoch {
-			behind += fmt.Sprintf(", and the commit has the leader epoch %d of the removed records: "+
+			behind += fmt.Sprintf(", and the commit's leader epoch %d is older than the record at its offset: "+
 				"commit each record with its own leader epoch, or with -1", p.position.Epoch)
 		}
 		if labels := owners[p.TopicPartition]; len(labels) > 0 {

@@ -205,6 +205,7 @@ func (a *account) setOwner(h *ownership.Holding, cause model.EventKind, log Log)
 }
 
 func (a *account) begin(o *period, log Log) {
+	a.dropLateReportsFor(o)
 	a.owner, a.last = o, o
 	if a.p.owned == nil {
 		a.p.owned = map[Client][]*account{}
@@ -219,7 +220,6 @@ func (a *account) endPeriod(cause model.EventKind) {
 		return
 	}
 	a.owner, a.causes.lastEnd = nil, periodEnd{cause, o.client.Name}
-	delete(p.lateReports, a.group)
 	p.owned[o.client] = slices.DeleteFunc(p.owned[o.client], func(b *account) bool { return b == a })
 	if len(p.owned[o.client]) == 0 {
 		delete(p.owned, o.client)

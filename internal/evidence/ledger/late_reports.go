@@ -4,15 +4,15 @@ package ledger
 // this file decides whether a report is certainly of the record that reuses that offset.
 
 // lateReports describes the lost records that an owner may still have been handling at a truncation. It
-// lasts until the end of that owner's period. The partition's lock guards it.
+// lasts until another client owns the partition. The partition's lock guards it.
 type lateReports struct {
 	due    spans // the offsets that have not been reported
 	unsure spans // those that have since been reported once, perhaps for the lost record
 }
 
-// expectLateReports must be called before the group's handlerReports are truncated.
+// expectLateReports must be called before the deliveries and the handlerReports are truncated.
 func (a *account) expectLateReports(lost Span) {
-	if a.owner == nil || lost.empty() {
+	if a.last == nil || lost.empty() {
 		return
 	}
 	if a.p.lateReports == nil {
@@ -23,8 +23,19 @@ func (a *account) expectLateReports(lost Span) {
 		late = new(lateReports)
 		a.p.lateReports[a.group] = late
 	}
-	for _, s := range a.unreportedIn(lost) {
+	unsent := a.withoutSent(a.withoutSent(spans{lost}.minus(a.sent).minus(a.maybe), own), ambiguous)
+	for _, s := range a.unreportedIn(lost).minus(unsent) {
 		late.due.add(s)
+	}
+}
+
+// dropLateReportsFor is called before a period begins. A client that gets its partition back in a
+// rebalance may still be handling the lost records.
+func (a *account) dropLateReportsFor(next *period) {
+	last := a.last
+	isSameClient := last != nil && (last.member == next.member || (last.conn.Done != nil && last.conn.Done == next.conn.Done))
+	if !isSameClient {
+		delete(a.p.lateReports, a.group)
 	}
 }
 
@@ -40,12 +51,25 @@ func (l *lateReports) note(offset int64) {
 	}
 }
 
-// hasHandledNewRecord reports whether a handler has reported the record that reuses an offset.
-func (a *account) hasHandledNewRecord(offset int64) bool {
-	if late := a.p.lateReports[a.group]; late != nil && late.unsure.contains(offset) {
-		return false
+// hasHandledNewRecords reports whether handlers have reported every record that reuses a lost offset and
+// that a commit of this offset newly covers.
+func (a *account) hasHandledNewRecords(offset int64, log Log) bool {
+	var unsure spans
+	if late := a.p.lateReports[a.group]; late != nil {
+		unsure = late.unsure
 	}
-	return len(a.unreportedIn(Span{offset, offset + 1})) == 0
+	for _, lost := range a.lost {
+		covered := Span{max(lost.From, a.committed), min(lost.To, offset)}
+		if covered.empty() {
+			continue
+		}
+		for s := range log.Records(covered) {
+			if len(a.unreportedIn(s)) > 0 || (spans{s}).minus(unsure).size() < s.To-s.From {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // unreportedIn returns the offsets of a span that MarkHandled has not reported.

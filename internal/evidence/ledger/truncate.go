@@ -87,7 +87,7 @@ func (g *Group) namesLostEpoch(a *account, e *model.Event, log Log) bool {
 	}
 	epoch := g.l.env.CommittedEpoch(g.id, a.tp)
 	// An application that builds its commits may leave the epoch at Go's zero value.
-	if epoch == 0 && a.hasHandledNewRecord(e.Offset-1) {
+	if epoch == 0 && a.hasHandledNewRecords(e.Offset, log) {
 		return false
 	}
 	end := log.EpochEnd(epoch)
