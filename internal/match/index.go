@@ -12,8 +12,8 @@ import (
 
 // index finds the patterns that match a record without trying each one. Patterns that compare the
 // same fields share a shape, and each shape has a hash table keyed by the values of those fields.
-// Only patterns that differ in nothing but predicates or HasHeaders are tried one by one; of
-// HasHeaders, the last is part of the key.
+// Each of a pattern's HasHeaders leads one level further down from there. Only patterns that differ
+// in nothing but predicates are tried one by one.
 //
 // A schema gives a pattern other meanings, so each dialect among the records has its own shapes.
 type index struct {
@@ -45,7 +45,28 @@ type shapeID struct {
 
 type shape struct {
 	example *Pattern
-	classes map[string][]*class
+	buckets map[bucketID]*bucket
+}
+
+// bucketID holds the compared fields, or one header that is required in addition to those of parent.
+type bucketID struct {
+	parent *bucket
+	key    string
+}
+
+type bucket struct {
+	classes []*class
+	tried   int // the last lookup that has tried it
+}
+
+// bucketFor returns the bucket below parent, which it adds if necessary.
+func (s *shape) bucketFor(parent *bucket, key []byte) *bucket {
+	b := s.buckets[bucketID{parent, string(key)}]
+	if b == nil {
+		b = &bucket{}
+		s.buckets[bucketID{parent, string(key)}] = b
+	}
+	return b
 }
 
 // class is a set of identical patterns, with the records that a pairing has given to them.
@@ -73,23 +94,22 @@ func (x *index) add(p *Pattern) *class {
 		x.tables = map[dialects]*table{{}: plain}
 	}
 	x.comparesKeys, x.comparesJSON = x.comparesKeys || !p.AnyKey, x.comparesJSON || p.isJSON()
-	s := x.locate(plain, p)
-	bucket := s.classes[string(x.key)]
-	at := slices.IndexFunc(bucket, func(c *class) bool {
-		return (p.AnyKey || sameBytes(c.pattern.Key, p.Key) && c.pattern.key.decoded() == p.key.decoded()) &&
-			slices.Equal(c.pattern.Predicates, p.Predicates) && slices.EqualFunc(c.pattern.HasHeaders, p.HasHeaders, sameHeader)
+	b := x.locate(plain, p)
+	at := slices.IndexFunc(b.classes, func(c *class) bool {
+		hasSameKey := p.AnyKey || (sameBytes(c.pattern.Key, p.Key) && c.pattern.key.decoded() == p.key.decoded())
+		return hasSameKey && slices.Equal(c.pattern.Predicates, p.Predicates)
 	})
 	if at < 0 {
-		at, bucket = len(bucket), append(bucket, &class{pattern: p})
-		s.classes[string(x.key)], x.classes = bucket, append(x.classes, bucket[at])
+		at, b.classes = len(b.classes), append(b.classes, &class{pattern: p})
+		x.classes = append(x.classes, b.classes[at])
 	}
-	bucket[at].size++
-	x.classOf = append(x.classOf, bucket[at])
-	return bucket[at]
+	b.classes[at].size++
+	x.classOf = append(x.classOf, b.classes[at])
+	return b.classes[at]
 }
 
-// locate returns the shape of p in t, which it adds if necessary. It leaves p's key in x.key.
-func (x *index) locate(t *table, p *Pattern) *shape {
+// locate returns the bucket of p in t, which it adds if necessary.
+func (x *index) locate(t *table, p *Pattern) *bucket {
 	id := shapeID{p.AnyKey, p.JSONKey, p.HasPartition, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
 	if p.Mode == JSONSubset {
 		id.fields = string(appendJSON(nil, p.root, nil))
@@ -99,15 +119,17 @@ func (x *index) locate(t *table, p *Pattern) *shape {
 	}
 	s := t.byID[id]
 	if s == nil {
-		s = &shape{p, map[string][]*class{}}
+		s = &shape{p, map[bucketID]*bucket{}}
 		t.byID[id], t.shapes = s, append(t.shapes, s)
 	}
 	r := Record{key: &p.key, Value: p.Value, Headers: p.Headers, Partition: p.Partition, Timestamp: p.Timestamp.UnixMilli()}
 	x.key = s.appendKey(x.key[:0], &r, p.root)
-	if id.hasHeaders {
-		x.key = appendHeader(x.key, p.HasHeaders[len(p.HasHeaders)-1])
+	b := s.bucketFor(nil, x.key)
+	for _, h := range p.HasHeaders {
+		x.key = appendHeader(x.key[:0], h)
+		b = s.bucketFor(b, x.key)
 	}
-	return s
+	return b
 }
 
 // tableFor returns the table for the dialects of r. It has an entry for each meaning of a class.
@@ -134,8 +156,8 @@ func (x *index) tableFor(r *Record) *table {
 				if respelled.JSONKey {
 					respelled.key = parsedKey(key.text, key.root)
 				}
-				s := x.locate(t, &respelled)
-				s.classes[string(x.key)] = append(s.classes[string(x.key)], c)
+				b := x.locate(t, &respelled)
+				b.classes = append(b.classes, c)
 			}
 		}
 	}
@@ -151,21 +173,28 @@ func (x *index) lookup(r *Record) (found []*class) {
 		if s.example.isJSON() {
 			root = r.document().root
 		}
-		try := func(key []byte) {
-			for _, c := range s.classes[string(key)] {
-				if c.tried != x.lookups && c.pattern.matches(r) {
-					found = append(found, c)
-				}
-				c.tried = x.lookups
-			}
-		}
 		x.key = s.appendKey(x.key[:0], r, root)
-		if len(s.example.HasHeaders) == 0 {
-			try(x.key)
-			continue
+		found = x.appendMatches(found, s, s.buckets[bucketID{nil, string(x.key)}], r)
+	}
+	return found
+}
+
+// appendMatches appends the classes that match r, from b and the buckets below it. b may be nil.
+func (x *index) appendMatches(found []*class, s *shape, b *bucket, r *Record) []*class {
+	if b == nil || b.tried == x.lookups { // a record may repeat a header
+		return found
+	}
+	b.tried = x.lookups
+	for _, c := range b.classes {
+		if c.tried != x.lookups && c.pattern.matches(r) {
+			found = append(found, c)
 		}
+		c.tried = x.lookups
+	}
+	if len(s.example.HasHeaders) > 0 {
 		for _, h := range r.Headers {
-			try(appendHeader(x.key, h))
+			x.key = appendHeader(x.key[:0], h)
+			found = x.appendMatches(found, s, s.buckets[bucketID{b, string(x.key)}], r)
 		}
 	}
 	return found
