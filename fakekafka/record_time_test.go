@@ -53,6 +53,19 @@ func TestTimestampValidationWithAManualClockInThePast(t *testing.T) {
 	require.NoError(t, k.Topic("recent").Produce(fk.V("no timestamp")))
 }
 
+// Kafka 3.9 has no limit for timestamps in the future, so the manual clock would accept these.
+func TestTimestampBetweenAManualClockAndThePresentIsTooOld(t *testing.T) {
+	t.Parallel()
+	k, err := fk.New(fk.Version("3.9"), fk.ManualClock(longAgo), fk.Topic("recent", 1, fk.With("message.timestamp.before.max.ms", "60000")))
+	require.NoError(t, err)
+	t.Cleanup(k.Close)
+	recent, stale := k.Topic("recent"), fk.V("stale").At(time.Now().Add(-time.Hour))
+	require.ErrorContains(t, recent.Produce(stale), "is out of range")
+	require.ErrorContains(t, recent.Produce(fk.V("the clock's time"), stale), "is out of range")
+	require.NoError(t, recent.Produce(fk.V("the clock's time")))
+	require.NoError(t, recent.Produce(fk.V("the present").At(time.Now())))
+}
+
 func TestTimestampZero(t *testing.T) {
 	t.Parallel()
 	log := faketb.New(t)

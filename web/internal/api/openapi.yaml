@@ -1462,7 +1462,7 @@ components:
         value_schema: {type: string, description: "SUBJECT[@VERSION][#MESSAGE], in place of the topic's subject."}
         headers: {nullable: true, description: "An object of names and values, or an array of Header."}
         partition: {type: integer, description: "By default chosen by the key, as in the Java client."}
-        timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default."}
+        timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default. The time 0, in either form, also means now."}
     Matcher:
       type: object
       description: An expected record. Only the fields that are present are compared. Give at most one of key, key_base64 and key_json, and at most one of value, value_base64, json and json_subset.
