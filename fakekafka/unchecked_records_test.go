@@ -28,6 +28,7 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 		}
 		return nil, errors.New("no prefix")
 	}
+	const printable = "\n$0b1c7d52-93aa-4f0e-8c11-5e2f6a7b8c9d" // field 1, with 36 bytes
 	at := time.Now()
 	unreachable := func(fk.Record) bool { panic("the predicate got a record with another key") }
 	for name, c := range map[string]struct {
@@ -44,20 +45,25 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 		"timestamp":               {[]fk.Record{fk.V("x").At(at), fk.V("x").At(at.Add(time.Second))}, nil, fk.V("x").At(at), "offset 1 differs from", new(fk.V("x").At(at).At(time.Time{}))},
 		"encoded value":           {[]fk.Record{fk.V(prefix + doc)}, nil, fk.JSON(doc), "no schema registry reads it", nil},
 		"encoded value, and text": {[]fk.Record{fk.V(prefix + "x")}, nil, fk.V("x"), "no schema registry reads it", nil},
-		"binary value":            {[]fk.Record{fk.V("\x08\x07"), fk.V("\x08\x07")}, nil, fk.JSON(doc), "is binary", new(fk.V("\x08\x07"))},
+		"binary value":            {[]fk.Record{fk.V("\x08\x07"), fk.V("\x08\x07")}, nil, fk.JSON(doc), "looks binary", new(fk.V("\x08\x07"))},
+		"printable Protobuf":      {[]fk.Record{fk.V(printable), fk.V(printable)}, nil, fk.JSON(doc), "looks binary", new(fk.V(printable))},
+		"repeated after another":  {[]fk.Record{fk.KV("b", "x"), fk.KV("a", "x"), fk.KV("c", "x"), fk.KV("a", "x")}, nil, fk.KV("A", "x"), "offset 3 differs only in its key", new(fk.KV("a", "x"))},
 		"all rejected":            {[]fk.Record{fk.V(doc), fk.Tombstone("a")}, strip, fk.JSON(doc), "the decoder failed: no prefix", nil},
 
-		"some rejected":       {[]fk.Record{fk.V("poison"), fk.V(prefix + `{"id":8}`)}, strip, fk.JSON(doc), "", nil},
-		"decoded":             {[]fk.Record{fk.V(prefix + doc)}, strip, fk.JSON(doc), "", nil},
-		"empty topic":         {nil, strip, fk.JSON(doc), "", nil},
-		"only tombstones":     {[]fk.Record{fk.Tombstone("a")}, strip, fk.JSON(doc), "", nil},
-		"other values":        {[]fk.Record{fk.V("text"), fk.V(`{"id":8}`)}, nil, fk.JSON(doc), "", nil},
-		"only text":           {[]fk.Record{fk.V("text\n")}, nil, fk.JSON(doc), "", nil},
-		"other encoded bytes": {[]fk.Record{fk.V(prefix + "y")}, nil, fk.V(prefix + "x"), "", nil},
-		"other keys":          {[]fk.Record{fk.KV("b", "x"), fk.KV("c", "x")}, nil, fk.KV("a", "x"), "", nil},
-		"its own key too":     {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "x"), fk.KV("a", "x")}, nil, fk.KV("a", "x"), "", nil},
-		"any value":           {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "y")}, nil, fk.AnyRecord().WithKey("a"), "", nil},
-		"predicate":           {[]fk.Record{fk.KV("b", "x")}, nil, fk.V("x").Where("unreachable", unreachable), "", nil},
+		"some rejected":         {[]fk.Record{fk.V("poison"), fk.V(prefix + `{"id":8}`)}, strip, fk.JSON(doc), "", nil},
+		"decoded":               {[]fk.Record{fk.V(prefix + doc)}, strip, fk.JSON(doc), "", nil},
+		"empty topic":           {nil, strip, fk.JSON(doc), "", nil},
+		"only tombstones":       {[]fk.Record{fk.Tombstone("a")}, strip, fk.JSON(doc), "", nil},
+		"other values":          {[]fk.Record{fk.V("text"), fk.V(`{"id":8}`)}, nil, fk.JSON(doc), "", nil},
+		"only text":             {[]fk.Record{fk.V("text\n")}, nil, fk.JSON(doc), "", nil},
+		"other encoded bytes":   {[]fk.Record{fk.V(prefix + "y")}, nil, fk.V(prefix + "x"), "", nil},
+		"other keys":            {[]fk.Record{fk.KV("b", "x"), fk.KV("c", "x")}, nil, fk.KV("a", "x"), "", nil},
+		"other values of a key": {[]fk.Record{fk.KV("b", `{"id":7,"n":1}`), fk.KV("b", `{"id":7,"n":2}`)}, nil, fk.JSONSubset(doc).WithKey("a"), "", nil},
+		"other tombstones":      {[]fk.Record{fk.Tombstone("b"), fk.Tombstone("b")}, nil, fk.Tombstone("a"), "", nil},
+		"empty value":           {[]fk.Record{fk.V("")}, nil, fk.JSON(doc), "", nil},
+		"its own key too":       {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "x"), fk.KV("a", "x")}, nil, fk.KV("a", "x"), "", nil},
+		"any value":             {[]fk.Record{fk.KV("b", "x"), fk.KV("b", "y")}, nil, fk.AnyRecord().WithKey("a"), "", nil},
+		"predicate":             {[]fk.Record{fk.KV("b", "x")}, nil, fk.V("x").Where("unreachable", unreachable), "", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			topic := fk.Start(t, fk.Topic("out", 1)).Topic("out")
@@ -110,6 +116,51 @@ func TestUserCodeGetsNoUncommittedRecord(t *testing.T) {
 	out := k.Topic("out").ReadCommitted().Decode(func([]byte) (any, error) { panic("decoder") })
 	want := fk.AtMostOnce(fk.JSON(`1`), fk.Where("any", func(fk.Record) bool { panic("predicate") }))
 	requireVerdict(t, cannotCheck, "offset 0 yet (in an open transaction)", func(tb testing.TB) { out.RequireRecords(tb, want) })
+}
+
+func TestDuplicateThatAtLeastOnceAllows(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("out", 1))
+	out := k.Topic("out").ReadCommitted()
+	empty := func(tb testing.TB) { out.RequireRecords(tb, fk.AnyOrder()) }
+	out.Produce(fk.V("x"))
+	out.RequireRecords(t, fk.AtLeastOnce(fk.V("x")))
+	out.Produce(fk.V("x"))
+	requireVerdict(t, passesSilently, "", empty)
+
+	writeInTransaction(t, k, "out", 1, fk.V("x"))
+	requireVerdict(t, passesSilently, "", out.RequireNoMore)
+	writeInTransaction(t, k, "out", 1, fk.V("y"))
+	requireVerdict(t, cannotCheck, "offset 3 yet", out.RequireNoMore)
+	endTransaction(t, k, "out", 0, 1, true)
+	requireVerdict(t, cannotCheck, "offset 3 is unmatched", empty)
+}
+
+func TestEarlierPredicateGetsNoUncommittedRecord(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("out", 1))
+	out := k.Topic("out").ReadCommitted()
+	out.Produce(fk.V("x"))
+	out.RequireRecords(t, fk.AtLeastOnce(fk.Where("committed", func(r fk.Record) bool {
+		require.Zero(t, r.Offset)
+		return true
+	})))
+	writeInTransaction(t, k, "out", 1, fk.V("x"))
+	requireVerdict(t, cannotCheck, "offset 1 yet", out.RequireNoMore)
+}
+
+func TestRequireNoMoreAfterMoreMarkersThanAPartitionRemembers(t *testing.T) {
+	t.Parallel()
+	const transactions = 4097
+	k := fk.Start(t, fk.Topic("out", 1))
+	for range transactions {
+		writeInTransaction(t, k, "out", 1, fk.V("x"))
+		endTransaction(t, k, "out", 0, 1, true)
+	}
+	out := k.Topic("out")
+	out.AwaitCount(t, transactions)
+	out.DeleteRecords(0, -1)
+	requireVerdict(t, cannotCheck, "offset 1 of partition 0 has been deleted, and may have held an unmatched record", out.RequireNoMore)
 }
 
 func TestContextFormsLogWhatTheyCannotCheck(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 // Deleted implements match.Historian. Kafka does not say what a deleted offset held, so the result
 // includes deleted markers and aborted records.
-func (c *cluster) Deleted(topic string, _ bool) (deleted map[int32][]match.Span, err error) {
+func (c *cluster) Deleted(topic string, from map[int32]int64, _ bool) (deleted map[int32][]match.Span, err error) {
 	err = c.withTopic(topic, 0, func(ctx context.Context, t topicMetadata) error {
 		bounds, err := c.bounds(ctx, topic, partitionsOf(t)...)
 		if err != nil {
@@ -25,7 +25,7 @@ func (c *cluster) Deleted(topic string, _ bool) (deleted map[int32][]match.Span,
 		}
 		deleted = map[int32][]match.Span{}
 		for i, b := range bounds {
-			p, next := int32(i), int64(0)
+			p, next := int32(i), from[int32(i)]
 			found := func(offset int64) {
 				if offset > next {
 					deleted[p] = append(deleted[p], match.Span{From: next, To: offset})
@@ -36,7 +36,7 @@ func (c *cluster) Deleted(topic string, _ bool) (deleted map[int32][]match.Span,
 				found(b.Start)
 				continue
 			}
-			if err := c.scanWithMarkers(ctx, span{t, p, b.Start, b.End}, readUncommitted, func(r *kgo.Record) bool {
+			if err := c.scanWithMarkers(ctx, span{t, p, max(next, b.Start), b.End}, readUncommitted, func(r *kgo.Record) bool {
 				found(r.Offset)
 				return true
 			}); err != nil {

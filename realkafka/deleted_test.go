@@ -42,7 +42,7 @@ func TestRequireNoMoreSaysWhatWasHidden(t *testing.T) {
 
 	topic.Produce(fk.KV("b", "1"))
 	topic.DeleteRecords(0, -1)
-	require.Contains(t, logged(t, topic.RequireNoMore), "has been deleted, and was never matched")
+	require.Contains(t, logged(t, topic.RequireNoMore), "has been deleted, and may have held an unmatched record")
 }
 
 // The cleaner of a real cluster cannot be run on demand, so this test connects to an embedded one.
@@ -54,6 +54,20 @@ func TestRequireNoMoreAfterCompaction(t *testing.T) {
 	topic := start(t).Topic("prices")
 	topic.AwaitCount(t, 2)
 	require.Contains(t, logged(t, topic.RequireNoMore), "offset 1 of partition 0 has been deleted")
+}
+
+func TestRequireNoMoreBeforeAndAfterCompaction(t *testing.T) {
+	embedded := fk.Start(t, fk.Topic("prices", 1, fk.With("cleanup.policy", "compact")))
+	t.Setenv(realkafka.EnvBootstrap, embedded.Bootstrap())
+	topic := start(t).Topic("prices")
+	embedded.Topic("prices").Produce(fk.KV("a", "1"), fk.KV("b", "1"))
+	topic.AwaitCount(t, 2)
+	require.Empty(t, logged(t, topic.RequireNoMore))
+
+	embedded.Topic("prices").Produce(fk.KV("a", "2"), fk.KV("a", "3"))
+	embedded.Topic("prices").Compact()
+	topic.AwaitCount(t, 1)
+	require.Contains(t, logged(t, topic.RequireNoMore), "offset 2 of partition 0 has been deleted")
 }
 
 func TestPerKeyKnowsWhetherItsTopicHasGrown(t *testing.T) {

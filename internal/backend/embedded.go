@@ -47,14 +47,14 @@ func (e Embedded) Extent(topic string) (match.Extent, error) {
 }
 
 // Deleted implements match.Historian.
-func (e Embedded) Deleted(topic string, readCommitted bool) (map[int32][]match.Span, error) {
+func (e Embedded) Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]match.Span, error) {
 	t := e.Meta.Load().Topic(topic)
 	if t == nil {
 		return nil, errors.New("the topic no longer exists")
 	}
 	deleted := map[int32][]match.Span{}
 	for _, p := range t.Partitions {
-		for _, s := range p.DeletedRecords(readCommitted) {
+		for _, s := range p.DeletedRecords(from[p.Index], readCommitted) {
 			deleted[p.Index] = append(deleted[p.Index], match.Span(s))
 		}
 	}

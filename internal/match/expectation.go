@@ -60,10 +60,12 @@ type evaluation struct {
 	undecided    string // why AtMostOnce cannot tell whether there is a duplicate
 
 	// These fields hold the evidence for the rule in unchecked.go.
-	firstUnmatched string  // the location of the first visible record that no assertion has matched
+	firstUnmatched string  // for an empty expectation: the location of the first unmatched record
 	withheld       *Record // the first record that the search needs and cannot see yet
 	misses         misses  // for AtMostOnce
 	spread         string  // see Expectation.spreadKey
+
+	allowsDuplicate func(*Record) bool // see Search.isAllowedDuplicate
 
 	pairing  *pairing                    // for the kinds that ignore order
 	queues   map[string][]int            // for the ordered kinds: positions in Patterns, by plainQueue

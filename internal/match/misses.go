@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"time"
 	"unicode"
@@ -22,7 +23,7 @@ type misses struct {
 	anyTime, anyKey *index            // the patterns without that condition; built for the first miss
 	anyKeyOf        []*class          // by position in patterns; nil if it is not in anyKey
 	otherTime       string            // why the first record that differs only in its timestamp missed
-	firstKey        map[*class][]byte // of the first record that differs only in its key
+	keyMisses       map[keyMiss]bool  // the records that differ only in their key
 	otherKey        map[*class]string // the location of such a record that is probably meant
 
 	encodedKey, encodedValue string // the location of the first that no registry has decoded
@@ -30,6 +31,17 @@ type misses struct {
 	hasPlainJSON             bool   // some value has a JSON form without a schema
 	dialects                 []origin
 }
+
+// keyMiss identifies a record that differs from the patterns of a class only in its key.
+type keyMiss struct {
+	class      *class
+	key, value uint64 // hashes
+}
+
+// maxKeyMisses limits the memory that finding a repeated record takes.
+const maxKeyMisses = 1 << 16
+
+var keyMissSeed = maphash.MakeSeed()
 
 // observe takes each record of the topic, after x has looked it up.
 func (m *misses) observe(x *index, r *Record, matches bool) {
@@ -52,7 +64,7 @@ func (m *misses) observe(x *index, r *Record, matches bool) {
 	if m.otherTime == "" {
 		if found := m.anyTime.lookup(r); len(found) > 0 {
 			m.otherTime = fmt.Sprintf("the record at %s differs from the expected %s only in its timestamp; %s", r.location(), found[0].pattern,
-				m.audience.Pick("At(time.Time{}) removes that condition, which a record that was read also has", "omit the timestamp to accept any"))
+				m.audience.Pick("a record that was read from a topic has a timestamp, so add At(time.Time{}) to accept any", "omit the timestamp to accept any"))
 		}
 	}
 	for _, c := range m.anyKey.lookup(r) {
@@ -72,25 +84,32 @@ func (m *misses) observeValue(r *Record) {
 	case r.decode != nil:
 		m.unreadable = fmt.Sprintf("no value can be decoded, as at %s: %v; pass Decode a function for the topic's format", r.location(), doc.err)
 	case isBinary(r.Value):
-		m.unreadable = fmt.Sprintf("no value is JSON, and the one at %s is binary; %s", r.location(),
+		m.unreadable = fmt.Sprintf("the value at %s looks binary, not like JSON; %s", r.location(),
 			m.audience.Pick("use Decode, or expect its bytes", "expect its bytes"))
 	}
 }
 
+// isBinary also accepts text that starts with a line break or a tab. Those bytes are tags of a
+// Protobuf message's first field, and the rest of a message of strings can be printable.
 func isBinary(value []byte) bool {
-	return !utf8.Valid(value) || bytes.ContainsFunc(value, func(c rune) bool { return unicode.IsControl(c) && !unicode.IsSpace(c) })
+	first, _ := utf8.DecodeRune(value)
+	isControl := func(c rune) bool { return unicode.IsControl(c) && !unicode.IsSpace(c) }
+	return !utf8.Valid(value) || unicode.IsControl(first) || bytes.ContainsFunc(value, isControl)
 }
 
 // observeKey takes a record that differs from the patterns of c only in its key. One record with
-// another key is merely another record, so it counts only if it repeats or if a key is null.
+// another key is merely another record, so it counts only if a key is null, or if an earlier record
+// has the same key and value. A tombstone never counts, because it has only a key.
 func (m *misses) observeKey(c *class, r *Record) {
-	first, seen := m.firstKey[c]
-	if !seen {
-		m.firstKey[c] = bytes.Clone(r.Key)
+	if r.Value == nil || m.otherKey[c] != "" {
+		return
 	}
-	isNull := r.Key == nil || c.pattern.Key == nil
-	if m.otherKey[c] == "" && (isNull || (seen && sameBytes(first, r.Key))) {
+	miss := keyMiss{c, maphash.Bytes(keyMissSeed, r.Key), maphash.Bytes(keyMissSeed, r.Value)}
+	switch isNull := r.Key == nil || c.pattern.Key == nil; {
+	case isNull || m.keyMisses[miss]:
 		m.otherKey[c] = r.location()
+	case len(m.keyMisses) < maxKeyMisses:
+		m.keyMisses[miss] = true
 	}
 }
 
@@ -98,7 +117,7 @@ func (m *misses) observeKey(c *class, r *Record) {
 // would resemble it, and one with predicates, because they may rely on the other conditions.
 func (m *misses) relax() {
 	m.anyTime, m.anyKey, m.anyKeyOf = newIndex(nil), newIndex(nil), make([]*class, len(m.patterns))
-	m.firstKey, m.otherKey = map[*class][]byte{}, map[*class]string{}
+	m.keyMisses, m.otherKey = map[keyMiss]bool{}, map[*class]string{}
 	noKey := newSpellings(meaning{})
 	for i, p := range m.patterns {
 		if p.Mode == AnyValue || len(p.Predicates) > 0 {

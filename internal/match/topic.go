@@ -217,6 +217,8 @@ func (s *Search) read() error {
 func (s *Search) readPartition(p int32) error {
 	// A duplicate is a duplicate even if an earlier assertion has matched the first copy.
 	includeMatched := s.expectation.Kind == AtMostOnce
+	// The search of Unmatched also expects nothing, but it reports every record.
+	isEmpty := len(s.expectation.Patterns)+s.expectation.N == 0 && s.ignores == nil
 	mu := &s.topic.Tracker.mu
 	mu.Lock()
 	matched, from := s.state.matched(p), s.next[p]
@@ -248,7 +250,7 @@ func (s *Search) readPartition(p int32) error {
 		if s.invalid = s.makeRoomFor(r); s.invalid != nil {
 			return false
 		}
-		if !isMatched && s.eval.firstUnmatched == "" {
+		if isEmpty && !isMatched && s.eval.firstUnmatched == "" && !s.isAllowedDuplicate(r) {
 			s.eval.firstUnmatched = r.location()
 		}
 		if s.ignores == nil || !s.ignores(r) {

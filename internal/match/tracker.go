@@ -55,6 +55,8 @@ type offsetSet struct {
 	// skipped lists the offsets that skipTo has passed. They are matched only if they are in more.
 	skipped []Span
 
+	deletions map[bool]deletionCheck // by Topic.ReadCommitted
+
 	truncations int // applied so far
 }
 
@@ -62,6 +64,7 @@ type offsetSet struct {
 func (s *offsetSet) truncate(end int64) {
 	s.truncations++
 	s.from = min(s.from, end)
+	clear(s.deletions)
 	maps.DeleteFunc(s.more, func(offset int64, _ bool) bool { return offset >= end })
 	s.skipped = slices.DeleteFunc(s.skipped, func(gap Span) bool { return gap.From >= end })
 	if n := len(s.skipped); n > 0 {
@@ -114,7 +117,7 @@ func (s *offsetSet) firstUnmatched(span Span) (int64, bool) {
 
 func (s *topicState) matched(partition int32) *offsetSet {
 	if s.partitions[partition] == nil {
-		s.partitions[partition] = &offsetSet{more: map[int64]bool{}}
+		s.partitions[partition] = &offsetSet{more: map[int64]bool{}, deletions: map[bool]deletionCheck{}}
 	}
 	return s.partitions[partition]
 }

@@ -3,7 +3,6 @@ package match
 import (
 	"cmp"
 	"fmt"
-	"slices"
 )
 
 // This file has the rule for all assertions on records. An assertion fails if the records prove a
@@ -17,16 +16,16 @@ type Span struct{ From, To int64 }
 // of realkafka lack it. Without it, all offsets below the log start count as deleted records.
 type Historian interface {
 	// Deleted returns, by partition and in order, the offsets of deleted and compacted records. It
-	// omits the offsets that are known to have held transaction markers, and with readCommitted
-	// those of aborted records.
-	Deleted(topic string, readCommitted bool) (map[int32][]Span, error)
+	// begins at each partition's offset in from, which is 0 if it has none. It omits the offsets that
+	// are known to have held transaction markers, and with readCommitted those of aborted records.
+	Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]Span, error)
 }
 
 // Unchecked returns the "cannot check" line of a search whose last Step has passed, or "".
 func (s *Search) Unchecked() string {
 	t, e := s.topic, s.expectation
 	switch {
-	case len(e.Patterns)+e.N == 0 && s.eval.firstUnmatched != "":
+	case s.eval.firstUnmatched != "":
 		// Only Go can ask this; the HTTP API rejects an empty expectation.
 		return t.cannotCheck("with an empty expectation",
 			"it passes although the record at "+s.eval.firstUnmatched+" is unmatched; to expect no records, use RequireNoMore")
@@ -56,7 +55,7 @@ func (t Topic) cannotCheck(what, cause string) string {
 // no user code, which may rely on seeing only committed records.
 func (s *Search) needs(r *Record, isMatched bool) bool {
 	if s.expectation.Kind != AtMostOnce {
-		return !isMatched
+		return !isMatched && !s.isAllowedDuplicate(r)
 	}
 	if s.outlines == nil {
 		s.outlines = newIndex(nil)
@@ -76,52 +75,6 @@ func (s *Search) whyWithheld() string {
 	if r == nil {
 		return ""
 	}
-	return fmt.Sprintf("a read_committed consumer does not receive the record at partition %d offset %d yet (%s); check when it is committed or aborted",
+	return fmt.Sprintf("a read_committed consumer does not receive the record at partition %d offset %d yet (%s); check after the transaction has ended",
 		r.Partition, r.Offset, r.Hidden)
-}
-
-// whyDeletedCopy reports any deleted record in a partition of the patterns. A matched one counts too,
-// because it may have been the first copy.
-func (s *Search) whyDeletedCopy() string {
-	return s.whyDeleted("may have held a copy", func(partition int32, deleted Span) (int64, bool) {
-		return deleted.From, slices.ContainsFunc(s.expectation.Patterns, func(p Pattern) bool { return !p.HasPartition || p.Partition == partition })
-	})
-}
-
-func (s *Search) whyDeletedUnmatched() string {
-	return s.whyDeleted("was never matched", func(partition int32, deleted Span) (int64, bool) {
-		s.topic.Tracker.mu.Lock()
-		defer s.topic.Tracker.mu.Unlock()
-		return s.state.matched(partition).firstUnmatched(deleted)
-	})
-}
-
-// whyDeleted describes the first deleted offset that the search needs.
-func (s *Search) whyDeleted(relevance string, firstNeeded func(partition int32, deleted Span) (int64, bool)) string {
-	deleted, err := s.deleted()
-	if err != nil {
-		return "it is unknown whether records have been deleted: " + err.Error()
-	}
-	for p := range int32(len(s.extent.Partitions)) {
-		for _, span := range deleted[p] {
-			if offset, ok := firstNeeded(p, span); ok {
-				return fmt.Sprintf("offset %d of partition %d has been deleted, and %s; "+
-					"check before retention, compaction or DeleteRecords removes records", offset, p, relevance)
-			}
-		}
-	}
-	return ""
-}
-
-func (s *Search) deleted() (map[int32][]Span, error) {
-	if h, ok := s.topic.Source.(Historian); ok {
-		return h.Deleted(s.topic.Name, s.topic.ReadCommitted)
-	}
-	deleted := map[int32][]Span{}
-	for p, offsets := range s.extent.Partitions {
-		if offsets.Start > 0 {
-			deleted[int32(p)] = []Span{{0, offsets.Start}}
-		}
-	}
-	return deleted, nil
 }

@@ -43,19 +43,7 @@ func (t Topic) Unmatched() (text, unchecked string, _ error) {
 	s := t.newSearch(Expectation{Kind: Count})
 	s.provesAbsence = true
 	s.parses = slices.ContainsFunc(holding, standing.comparesJSON)
-	indexes := make([]*index, len(holding))
-	s.ignores = func(r *Record) bool {
-		for i, e := range holding {
-			if indexes[i] == nil {
-				indexes[i] = newIndex(e.Patterns)
-			}
-			seen := *r // as the handle of that assertion sees it
-			if e.topic.present(&seen); e.topic.visible(r) && len(indexes[i].lookup(&seen)) > 0 {
-				return true
-			}
-		}
-		return false
-	}
+	s.ignores = acceptedBy(holding)
 	if err := s.read(); err != nil {
 		return "", "", err
 	}
@@ -68,4 +56,41 @@ func (t Topic) Unmatched() (text, unchecked string, _ error) {
 		return "a duplicate:" + textfmt.Lines(append(broken, t.Uncommitted()...)), "", nil
 	}
 	return textfmt.Count(len(left)+omitted, "record") + ":" + textfmt.Lines(slices.Concat(list(left, omitted, "", s.eval.actual), broken, t.Uncommitted())), "", nil
+}
+
+// acceptedBy returns a function that reports whether a record matches a pattern of these assertions.
+func acceptedBy(earlier []standing) func(*Record) bool {
+	indexes := make([]*index, len(earlier))
+	return func(r *Record) bool {
+		for i, e := range earlier {
+			if indexes[i] == nil {
+				indexes[i] = newIndex(e.Patterns)
+			}
+			seen := *r // as the handle of that assertion sees it
+			if e.topic.present(&seen); e.topic.visible(r) && len(indexes[i].lookup(&seen)) > 0 {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+// isAllowedDuplicate reports whether an earlier AtLeastOnce accepts a record, or will once it is
+// committed. It ignores the patterns that need user code, which may rely on seeing only committed
+// records.
+func (s *Search) isAllowedDuplicate(r *Record) bool {
+	if s.eval.allowsDuplicate == nil {
+		s.topic.Tracker.mu.Lock()
+		earlier := slices.DeleteFunc(slices.Clone(s.state.standing), func(e standing) bool { return e.Kind != AtLeastOnce })
+		s.topic.Tracker.mu.Unlock()
+		for i := range earlier {
+			e := &earlier[i]
+			e.topic.ReadCommitted = false
+			e.Patterns = slices.DeleteFunc(slices.Clone(e.Patterns), func(p Pattern) bool {
+				return len(p.Predicates) > 0 || (p.isJSON() && e.topic.Decode != nil)
+			})
+		}
+		s.eval.allowsDuplicate = acceptedBy(earlier)
+	}
+	return s.eval.allowsDuplicate(r)
 }

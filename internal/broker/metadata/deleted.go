@@ -51,32 +51,32 @@ func (p *Partition) forgetUndelivered(end int64) {
 }
 
 // DeletedRecords returns, in order, the offsets of the records that have been deleted or compacted
-// away. With readCommitted it omits aborted records.
-func (p *Partition) DeletedRecords(readCommitted bool) (deleted []ledger.Span) {
+// away. It examines the log only from an offset on. With readCommitted it omits aborted records.
+func (p *Partition) DeletedRecords(from int64, readCommitted bool) (deleted []ledger.Span) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	start, end := p.log.LogStart(), p.log.End()
+	start, end := max(from, p.log.LogStart()), p.log.End()
 	var known []ledger.Span // the offsets that are not in the result
 	switch {
-	case p.mayHaveGaps:
+	case p.mayHaveGaps && start < end:
 		known = slices.Collect(ledger.RecordsIn(p.log, ledger.Span{From: start, To: end}, false))
 		for b := range p.log.Batches(start) {
 			if b.Control() {
 				known = append(known, ledger.Span{From: b.BaseOffset(), To: b.LastOffset() + 1})
 			}
 		}
-	case start == 0:
+	case start == from:
 		return nil
 	default:
 		end = start
 	}
 	for _, u := range p.undelivered {
-		if (u.isMarker || readCommitted) && u.From < end {
+		if (u.isMarker || readCommitted) && u.To > from && u.From < end {
 			known = append(known, u.Span)
 		}
 	}
 	sorted.Func(known, func(a, b ledger.Span) int { return cmp.Compare(a.From, b.From) })
-	next := int64(0)
+	next := from
 	for _, s := range append(known, ledger.Span{From: end, To: end}) {
 		if s.From > next {
 			deleted = append(deleted, ledger.Span{From: next, To: s.From})
