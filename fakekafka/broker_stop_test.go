@@ -90,10 +90,9 @@ func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
 		var restarting sync.WaitGroup
 		restarting.Go(func() { k.Broker(1).Restart() })
 		synctest.Wait()
-		late := dialRaw(t, k, "late")
-		late.Send(metadataRequest())
+		_, err := k.DialContext(t.Context(), "tcp", k.Bootstrap())
+		require.ErrorContains(t, err, "refused")
 		require.Equal(t, hookTime, timeOf(func() { connected.requireDisconnect(metadataRequest()) }))
-		require.Empty(t, late.AwaitClosed())
 		restarting.Wait()
 		dialRaw(t, k, "after").Do(metadataRequest())
 	})

@@ -205,14 +205,30 @@ func (n *Server) sortedConns() []*Conn {
 	return sorted.KeysFunc(n.conns, func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// Stop closes the listeners and the connections. Servers.Ports holds the ports that we have chosen.
-func (n *Server) Stop(why string) {
-	n.mu.Lock()
-	sockets := n.sockets
+// takeSockets returns the sockets for the caller to close. Servers.Ports holds the ports that we have
+// chosen. It requires n.mu.
+func (n *Server) takeSockets() iter.Seq[net.Listener] {
+	sockets := maps.Clone(n.sockets)
 	for _, socket := range sockets {
 		n.set.Ports.Keep(tcpSockets(socket)...)
 	}
-	if sockets != nil {
+	clear(n.sockets)
+	return maps.Values(sockets)
+}
+
+// closeListeners refuses new connections. The broker counts as running until Stop.
+func (n *Server) closeListeners() {
+	n.mu.Lock()
+	sockets := n.takeSockets()
+	n.mu.Unlock()
+	closeAll(sockets)
+}
+
+// Stop closes the listeners and the connections.
+func (n *Server) Stop(why string) {
+	n.mu.Lock()
+	sockets := n.takeSockets()
+	if n.sockets != nil {
 		close(n.stopped)
 		n.sockets, n.stopped = nil, nil
 		if n.idle != nil {
@@ -222,7 +238,7 @@ func (n *Server) Stop(why string) {
 	}
 	conns := n.sortedConns()
 	n.mu.Unlock()
-	closeAll(maps.Values(sockets))
+	closeAll(sockets)
 	for _, c := range conns {
 		c.Close(why)
 	}

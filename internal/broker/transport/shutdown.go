@@ -36,10 +36,12 @@ func (n *Server) BeginShutdown() *Shutdown {
 	return s
 }
 
-// Respond keeps the broker from beginning another request, and waits up to drainTimeout until it has
-// written the responses that it can. Call it after the leaders have moved, and then stop the server.
+// Respond keeps the broker from accepting another connection or request. It then waits up to
+// drainTimeout until the broker has written the responses that it can. Call it after the leaders have
+// moved, and then stop the server.
 func (s *Shutdown) Respond() {
 	s.server.isStopping.Store(true)
+	s.server.closeListeners() // clients retry a refused connection, but franz-go gives up on a silent one
 	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
 	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
 	// mutex also stops the time of a bubble, so the delayed responses are written at once.
