@@ -63,6 +63,7 @@ func TestTimestampBetweenAManualClockAndThePresentIsTooOld(t *testing.T) {
 	require.ErrorContains(t, recent.Produce(stale), "is out of range")
 	require.ErrorContains(t, recent.Produce(fk.V("the clock's time"), stale), "is out of range")
 	require.NoError(t, recent.Produce(fk.V("the clock's time")))
+	require.NoError(t, recent.Produce(fk.V("slightly ahead").At(k.Now().Add(time.Minute))))
 	require.NoError(t, recent.Produce(fk.V("the present").At(time.Now())))
 }
 
