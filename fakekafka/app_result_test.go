@@ -27,6 +27,10 @@ type codedError struct{ opaqueError }
 
 func (codedError) Is(target error) bool { return target == errPolling }
 
+type statusError struct{ text string }
+
+func (e *statusError) Error() string { return e.text }
+
 var (
 	errDiskFull = errors.New("disk full")
 	errPolling  = errors.New("polling")
@@ -58,7 +62,10 @@ var instanceEnds = map[string]instanceEnd{
 		return fmt.Errorf("%w (%w)", errors.Join(ctx.Err(), ctx.Err()), errPolling)
 	}},
 	"cancellation with a code": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return codedError{opaqueError{fmt.Errorf("polling: %w", ctx.Err())}}
+		return codedError{opaqueError{codedError{opaqueError{fmt.Errorf("polling: %w", ctx.Err())}}}}
+	}},
+	"cancellation beside a nil pointer": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("%w: %w", (*statusError)(nil), ctx.Err())
 	}},
 
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {

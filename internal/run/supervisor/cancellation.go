@@ -20,12 +20,15 @@ func onlyCancellation(err error) bool {
 	case interface{ Unwrap() error }:
 		if inner := wrapper.Unwrap(); inner != nil {
 			// Some lists of errors unwrap to their next element, of which their own text says nothing.
-			describesInner := inner == context.Canceled || strings.Contains(err.Error(), inner.Error())
-			return (describesInner || isFormattedCancellation(err.Error())) && onlyCancellation(inner)
+			describesInner := inner == context.Canceled || strings.Contains(textOf(err), textOf(inner))
+			return (describesInner || isFormattedCancellation(textOf(err))) && onlyCancellation(inner)
 		}
 	}
-	return errors.Is(err, context.Canceled) || isFormattedCancellation(err.Error())
+	return errors.Is(err, context.Canceled) || isFormattedCancellation(textOf(err))
 }
+
+// textOf is err.Error(), but does not panic for a nil pointer, which fmt.Errorf can wrap.
+func textOf(err error) string { return fmt.Sprint(err) }
 
 // mayBeCancellation is like onlyCancellation, but it is also true if the error wraps a cancellation
 // and nothing shows a second error.
@@ -58,19 +61,19 @@ func isDescription(list errorList) bool {
 	if reflect.TypeOf(list) != formattedList {
 		return false
 	}
-	format := list.Error()
+	format := textOf(list)
 	for _, err := range list.Unwrap() {
-		format = strings.Replace(format, err.Error(), "", 1)
+		format = strings.Replace(format, textOf(err), "", 1)
 	}
 	return !strings.ContainsAny(format, ";\n")
 }
 
-// isChain reports whether an error wraps a list that matches its first element, and unwraps to a list
-// of the others.
+// isChain reports whether an error wraps a slice that matches its first element, and unwraps to the
+// others, as in go-multierror.
 func isChain(err error) bool {
 	for ; err != nil; err = errors.Unwrap(err) {
 		_, hasIs := err.(interface{ Is(error) bool })
-		if hasIs && reflect.TypeOf(errors.Unwrap(err)) == reflect.TypeOf(err) {
+		if hasIs && reflect.TypeOf(err).Kind() == reflect.Slice && errors.Unwrap(err) != nil {
 			return true
 		}
 	}
