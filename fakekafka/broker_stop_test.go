@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
@@ -96,6 +97,36 @@ func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
 		restarting.Wait()
 		dialRaw(t, k, "after").Do(metadataRequest())
 	})
+}
+
+func TestBrokerCountsAsStoppedWhileStopWaits(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		listed := func() (ids []int32) {
+			for _, b := range dialBroker(t, k, "admin", k.Broker(3).Addr()).Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers {
+				ids = append(ids, b.NodeID)
+			}
+			return ids
+		}
+		k.On(fk.Metadata).From("slow").Before(func(*fk.Call) { time.Sleep(time.Second / 2) })
+		slow := dialRaw(t, k, "slow")
+		slow.Send(metadataRequest())
+		synctest.Wait()
+		var stopping sync.WaitGroup
+		stopping.Go(func() { k.Broker(1).Stop() })
+		synctest.Wait()
+
+		k.Broker(2).Stop()
+		require.Equal(t, []int32{3}, listed())
+		k.Broker(1).Start()
+		later := dialRaw(t, k, "later")
+		later.Do(metadataRequest())
+
+		stopping.Wait()
+		slow.Receive(metadataRequest())
+		later.Do(metadataRequest())
+		require.ElementsMatch(t, []int32{1, 3}, listed())
+	}, fk.Brokers(3))
 }
 
 func TestStopInAHook(t *testing.T) {

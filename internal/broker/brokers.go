@@ -27,8 +27,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		if !c.Loop.Do(func() { shutdown = c.beginShutdown(n); handOver() }) {
 			return eventloop.ErrClosed
 		}
-		shutdown.Respond()
-		n.Stop("the broker was stopped by the test")
+		shutdown.Finish("the broker was stopped by the test")
 		return nil
 	}
 	c.Loop.Do(func() { c.Groups.BrokerStops(id) })

@@ -65,7 +65,7 @@ func (c *Cluster) RemoveBroker(id int32) error {
 		return err
 	}
 	const why = "the broker was removed by the test"
-	shutdown.Respond()
+	shutdown.Finish(why)
 	n.Retire(why)
 	c.Data.EvictBrokerSessions(id, why)
 	return nil

@@ -68,14 +68,15 @@ type Conn struct {
 	survivesSkips     atomic.Bool
 	clientIdleTimeout atomic.Int64 // Profile.IdleTimeout, for other goroutines
 
-	closeOnce sync.Once
-	ctx       context.Context
-	cancel    context.CancelFunc
-	done      <-chan struct{} // closed by Close, which ends all waits for this connection
-	reason    concurrent.Pointer[string]
-	dropped   concurrent.Pointer[time.Time] // see DroppedAt
-	closed    concurrent.Pointer[time.Time] // see ClosedAt
-	cutOff    atomic.Bool                   // see WasCutOff
+	isStopping atomic.Bool // its broker has stopped, and waits for the last responses
+	closeOnce  sync.Once
+	ctx        context.Context
+	cancel     context.CancelFunc
+	done       <-chan struct{} // closed by Close, which ends all waits for this connection
+	reason     concurrent.Pointer[string]
+	dropped    concurrent.Pointer[time.Time] // see DroppedAt
+	closed     concurrent.Pointer[time.Time] // see ClosedAt
+	cutOff     atomic.Bool                   // see WasCutOff
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -192,7 +193,7 @@ func (c *Conn) loop(frame []byte, err error) error {
 			continue
 		}
 		c.beginRequest() // first, so that a stop either waits for the request or prevents it
-		if c.server.isStopping.Load() {
+		if c.isStopping.Load() {
 			return c.awaitStop()
 		}
 		c.passVirtualTime()

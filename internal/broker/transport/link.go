@@ -203,7 +203,7 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			}
 			u.written(d)
 			c.changeState(func(s *connState) { s.delayed-- })
-			if c.server.isStopping.Load() {
+			if c.isStopping.Load() {
 				c.server.set.Loop.Notify()
 			}
 		}

@@ -24,8 +24,7 @@ type Server struct {
 
 	link link
 
-	Killed     atomic.Bool // it was stopped without a controlled shutdown and has not restarted
-	isStopping atomic.Bool // from Shutdown.Respond until the next start
+	Killed atomic.Bool // it was stopped without a controlled shutdown and has not restarted
 
 	mu      sync.Mutex
 	sockets map[*Listener]net.Listener // nil while stopped
@@ -72,7 +71,6 @@ func (n *Server) open() error {
 		n.set.Ports.Reopened(l.binding(n.ID).Bind.Port)
 	}
 	n.set.hooks.Starting(n.ID)
-	n.isStopping.Store(false)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.sockets, n.stopped = sockets, make(chan struct{})
@@ -205,30 +203,22 @@ func (n *Server) sortedConns() []*Conn {
 	return sorted.KeysFunc(n.conns, func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// takeSockets returns the sockets for the caller to close. Servers.Ports holds the ports that we have
-// chosen. It requires n.mu.
-func (n *Server) takeSockets() iter.Seq[net.Listener] {
-	sockets := maps.Clone(n.sockets)
+// Stop closes the listeners and the connections.
+func (n *Server) Stop(why string) {
+	for _, c := range n.stopListening() {
+		c.Close(why)
+	}
+}
+
+// stopListening marks the broker as stopped, and returns the connections for the caller to close.
+// Servers.Ports holds the ports that we have chosen.
+func (n *Server) stopListening() []*Conn {
+	n.mu.Lock()
+	sockets := n.sockets
 	for _, socket := range sockets {
 		n.set.Ports.Keep(tcpSockets(socket)...)
 	}
-	clear(n.sockets)
-	return maps.Values(sockets)
-}
-
-// closeListeners refuses new connections. The broker counts as running until Stop.
-func (n *Server) closeListeners() {
-	n.mu.Lock()
-	sockets := n.takeSockets()
-	n.mu.Unlock()
-	closeAll(sockets)
-}
-
-// Stop closes the listeners and the connections.
-func (n *Server) Stop(why string) {
-	n.mu.Lock()
-	sockets := n.takeSockets()
-	if n.sockets != nil {
+	if sockets != nil {
 		close(n.stopped)
 		n.sockets, n.stopped = nil, nil
 		if n.idle != nil {
@@ -238,10 +228,8 @@ func (n *Server) Stop(why string) {
 	}
 	conns := n.sortedConns()
 	n.mu.Unlock()
-	closeAll(sockets)
-	for _, c := range conns {
-		c.Close(why)
-	}
+	closeAll(maps.Values(sockets))
+	return conns
 }
 
 // Addr returns the advertised address of the first listener.

@@ -17,52 +17,56 @@ const drainTimeout = time.Second
 // Shutdown is a broker's controlled shutdown. As on Kafka, a request that is ready, or that the move
 // of the leaders and coordinators ends, receives its response before the connection closes.
 type Shutdown struct {
-	server *Server
-	conns  []stoppingConn
+	server     *Server
+	wasWaiting map[*Conn]bool // before the leaders moved, for anything but a callback
 }
 
-type stoppingConn struct {
-	*Conn
-	wasWaiting bool // before the leaders moved, for anything but a callback
-}
-
-// BeginShutdown notes the broker's connections. Call it before the leaders move.
+// BeginShutdown notes the requests that are waiting. Call it before the leaders move.
 func (n *Server) BeginShutdown() *Shutdown {
-	s := &Shutdown{server: n}
+	s := &Shutdown{server: n, wasWaiting: map[*Conn]bool{}}
 	for _, c := range n.Connections() {
 		_, reason := c.activity()
-		s.conns = append(s.conns, stoppingConn{c, reason != notWaiting && reason != ForCallback})
+		s.wasWaiting[c] = reason != notWaiting && reason != ForCallback
 	}
 	return s
 }
 
-// Respond keeps the broker from accepting another connection or request. It then waits up to
-// drainTimeout until the broker has written the responses that it can. Call it after the leaders have
-// moved, and then stop the server.
-func (s *Shutdown) Respond() {
-	s.server.isStopping.Store(true)
-	s.server.closeListeners() // clients retry a refused connection, but franz-go gives up on a silent one
+// Finish stops the broker. Its connections begin no further request, and close together once their
+// responses are written. The broker counts as stopped meanwhile, so other controls need not wait. Call
+// Finish after the leaders have moved.
+func (s *Shutdown) Finish(why string) {
+	conns := s.server.stopListening()
+	for _, c := range conns {
+		c.isStopping.Store(true)
+	}
+	s.awaitResponses(conns)
+	for _, c := range conns {
+		c.Close(why)
+	}
+}
+
+// awaitResponses waits up to drainTimeout until no response is on its way.
+func (s *Shutdown) awaitResponses(conns []*Conn) {
 	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
 	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
 	// mutex also stops the time of a bubble, so the delayed responses are written at once.
 	isFromHook := eventloop.InCallback()
 	if isFromHook {
-		for _, c := range s.conns {
+		for _, c := range conns {
 			c.endLatency()
 		}
 	}
-	isDone := func(c stoppingConn) bool { return !c.owesResponse(!isFromHook || c.wasWaiting) }
 	ns := s.server.set
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	err := ns.Loop.Await(ctx, func() bool {
-		for len(s.conns) > 0 && isDone(s.conns[0]) {
-			s.conns = s.conns[1:]
+		for len(conns) > 0 && !conns[0].owesResponse(!isFromHook || s.wasWaiting[conns[0]]) {
+			conns = conns[1:]
 		}
-		return len(s.conns) == 0
+		return len(conns) == 0
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		c := s.conns[0]
+		c := conns[0]
 		ns.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d stops", c.NodeID()), drainTimeout,
 			fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
 	}
