@@ -27,6 +27,12 @@ type codedError struct{ opaqueError }
 
 func (codedError) Is(target error) bool { return target == errPolling }
 
+// kindError is one failure with a category, which errors.Is finds too.
+type kindError struct{ kind, cause error }
+
+func (e kindError) Error() string   { return e.kind.Error() + ": " + e.cause.Error() }
+func (e kindError) Unwrap() []error { return []error{e.kind, e.cause} }
+
 type statusError struct{ text string }
 
 func (e *statusError) Error() string { return e.text }
@@ -67,7 +73,19 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation beside a nil pointer": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("%w: %w", (*statusError)(nil), ctx.Err())
 	}},
+	"cancellation with a kind": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return kindError{errPolling, ctx.Err()}
+	}},
+	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
+	}},
+	"chained cancellations": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return errorList{fmt.Errorf("%w: reader", ctx.Err()), fmt.Errorf("%w: writer", ctx.Err())}
+	}},
 
+	"error chained with a list": {want: "disk full", result: func(ctx context.Context) error {
+		return errorList{errDiskFull, errors.Join(ctx.Err())}
+	}},
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())
 	}},

@@ -36,14 +36,21 @@ func mayBeCancellation(err error) bool {
 	if onlyCancellation(err) {
 		return true
 	}
-	var list errorList
-	if !errors.As(err, &list) {
-		return errors.Is(err, context.Canceled) && !isChain(err)
+	hasOtherError := func(list []error) bool {
+		return slices.ContainsFunc(list, func(err error) bool { return err != nil && !mayBeCancellation(err) })
 	}
-	if isDescription(list) {
-		return slices.ContainsFunc(list.Unwrap(), mayBeCancellation)
+	for inner := err; inner != nil; inner = errors.Unwrap(inner) {
+		list, isList := inner.(errorList)
+		switch chain := chainedErrors(inner); {
+		case chain != nil:
+			return !hasOtherError(chain)
+		case isList && isDescription(list):
+			return slices.ContainsFunc(list.Unwrap(), mayBeCancellation)
+		case isList:
+			return !hasOtherError(list.Unwrap())
+		}
 	}
-	return !slices.ContainsFunc(list.Unwrap(), func(err error) bool { return err != nil && !mayBeCancellation(err) })
+	return errors.Is(err, context.Canceled)
 }
 
 // An errorList holds several errors, as the result of errors.Join does.
@@ -55,29 +62,38 @@ type errorList interface {
 // formattedList is the type that fmt.Errorf returns for several %w verbs.
 var formattedList = reflect.TypeOf(fmt.Errorf("%w%w", context.Canceled, context.Canceled))
 
+var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:[^"\\\x00]|\\.)*"`) })
+
 // isDescription reports whether the errors of a list probably describe one failure, as in
-// fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline in the format separates failures.
+// fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline between them separates failures,
+// unless it is quoted.
 func isDescription(list errorList) bool {
-	if reflect.TypeOf(list) != formattedList {
-		return false
-	}
+	const verb = "\x00" // takes the place of each error's text
 	format := textOf(list)
 	for _, err := range list.Unwrap() {
-		format = strings.Replace(format, textOf(err), "", 1)
+		format = strings.Replace(format, textOf(err), verb, 1)
 	}
-	return !strings.ContainsAny(format, ";\n")
+	if reflect.TypeOf(list) != formattedList && !strings.HasSuffix(format, ": "+verb) {
+		return false
+	}
+	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
+	return !strings.ContainsAny(quotedText().ReplaceAllString(between, ""), ";\n")
 }
 
-// isChain reports whether an error wraps a slice that matches its first element, and unwraps to the
-// others, as in go-multierror.
-func isChain(err error) bool {
-	for ; err != nil; err = errors.Unwrap(err) {
-		_, hasIs := err.(interface{ Is(error) bool })
-		if hasIs && reflect.TypeOf(err).Kind() == reflect.Slice && errors.Unwrap(err) != nil {
-			return true
+// chainedErrors returns the elements of a slice that matches its first element and unwraps to the
+// others, as in go-multierror. It returns nil for any other error.
+func chainedErrors(err error) (list []error) {
+	_, hasIs := err.(interface{ Is(error) bool })
+	slice := reflect.ValueOf(err)
+	if !hasIs || slice.Kind() != reflect.Slice || errors.Unwrap(err) == nil {
+		return nil
+	}
+	for i := range slice.Len() {
+		if element, ok := slice.Index(i).Interface().(error); ok {
+			list = append(list, element)
 		}
 	}
-	return false
+	return list
 }
 
 // contextTexts are those of the error and the causes of a stopped application's context.
