@@ -108,6 +108,9 @@ func TestCommitWithLeaderEpochZeroAfterATruncation(t *testing.T) {
 		{"nothing is reported", "truncate produce", true},
 		{"only the lost record is reported", "report truncate produce", true},
 		{"only the lost record is reported, but late", "truncate produce report", true},
+		{"only two lost records are reported", "truncate produce truncate produce report report", true},
+		{"only two lost records are reported, in turn", "truncate produce report truncate produce report", true},
+		{"two lost records and the new one are reported", "truncate produce truncate produce report report report", false},
 		{"only the lost record is reported, after a rebalance", "truncate rebalance produce report", true},
 		{"only the lost record is reported, after an eviction", "truncate evict produce report", true},
 	} {

@@ -1,13 +1,15 @@
 package ledger
 
+import "slices"
+
 // A handler may finish a record after a truncation has removed it. MarkHandled names only an offset, so
 // this file decides whether a report is certainly of the record that reuses that offset.
 
 // lateReports describes the lost records that an owner may still have been handling at a truncation. It
 // lasts until another client owns the partition. The partition's lock guards it.
 type lateReports struct {
-	due    spans // the offsets that have not been reported
-	unsure spans // those that have since been reported once, perhaps for the lost record
+	due    []spans // for each truncation, the offsets that have not been reported
+	unsure spans   // the offsets whose latest report may have been for a lost record
 }
 
 // expectLateReports must be called before the deliveries and the handlerReports are truncated.
@@ -24,8 +26,9 @@ func (a *account) expectLateReports(lost Span) {
 		a.p.lateReports[a.group] = late
 	}
 	unsent := a.withoutSent(a.withoutSent(spans{lost}.minus(a.sent).minus(a.maybe), own), ambiguous)
-	for _, s := range a.unreportedIn(lost).minus(unsent) {
-		late.due.add(s)
+	reported := spans{lost}.minus(a.unreportedIn(lost)).minus(late.unsure)
+	if due := (spans{lost}).minus(reported).minus(unsent); len(due) > 0 {
+		late.due = append(late.due, due)
 	}
 }
 
@@ -41,10 +44,14 @@ func (a *account) dropLateReportsFor(next *period) {
 
 // note records a call of MarkHandled. l may be nil.
 func (l *lateReports) note(offset int64) {
-	switch s := (Span{offset, offset + 1}); {
-	case l == nil:
-	case l.due.contains(offset):
-		l.due = l.due.minus(spans{s})
+	if l == nil {
+		return
+	}
+	s := Span{offset, offset + 1}
+	switch i := slices.IndexFunc(l.due, func(due spans) bool { return due.contains(offset) }); {
+	case i >= 0:
+		l.due[i] = l.due[i].minus(spans{s})
+		l.due = slices.DeleteFunc(l.due, func(due spans) bool { return len(due) == 0 })
 		l.unsure.add(s)
 	case l.unsure.contains(offset):
 		l.unsure = l.unsure.minus(spans{s})
