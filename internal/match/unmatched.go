@@ -80,17 +80,19 @@ func acceptedBy(earlier []standing) func(*Record) bool {
 // records.
 func (s *Search) isAllowedDuplicate(r *Record) bool {
 	if s.eval.allowsDuplicate == nil {
+		all := standing{topic: s.topic} // as one assertion, so that a record costs one lookup
+		all.topic.ReadCommitted, all.topic.Decode = false, nil
 		s.topic.Tracker.mu.Lock()
-		earlier := slices.DeleteFunc(slices.Clone(s.state.standing), func(e standing) bool { return e.Kind != AtLeastOnce })
-		s.topic.Tracker.mu.Unlock()
-		for i := range earlier {
-			e := &earlier[i]
-			e.topic.ReadCommitted = false
-			e.Patterns = slices.DeleteFunc(slices.Clone(e.Patterns), func(p Pattern) bool {
-				return len(p.Predicates) > 0 || (p.isJSON() && e.topic.Decode != nil)
-			})
+		for _, e := range s.state.standing {
+			for _, p := range e.Patterns {
+				needsUserCode := len(p.Predicates) > 0 || (p.isJSON() && e.topic.Decode != nil)
+				if e.Kind == AtLeastOnce && !needsUserCode {
+					all.Patterns = append(all.Patterns, p)
+				}
+			}
 		}
-		s.eval.allowsDuplicate = acceptedBy(earlier)
+		s.topic.Tracker.mu.Unlock()
+		s.eval.allowsDuplicate = acceptedBy([]standing{all})
 	}
 	return s.eval.allowsDuplicate(r)
 }
