@@ -32,7 +32,7 @@ func TestStopWaitsOnlyForResponsesOnTheirWay(t *testing.T) {
 	}{
 		"nothing":      {func(*fk.Cluster) {}, 0, true},
 		"latency":      {func(k *fk.Cluster) { k.Broker(1).Latency(slow) }, slow, true},
-		"hook before":  {func(k *fk.Cluster) { k.On(fk.Metadata).Before(sleep) }, slow, true},
+		"hook before":  {func(k *fk.Cluster) { k.On(fk.Metadata).Before(sleep) }, slow, false},
 		"hook after":   {func(k *fk.Cluster) { k.On(fk.Metadata).Observe(sleep) }, slow, true},
 		"long latency": {func(k *fk.Cluster) { k.Broker(1).Latency(time.Minute) }, time.Second, false},
 		"blocked hook": {func(k *fk.Cluster) {
@@ -99,6 +99,74 @@ func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
 	})
 }
 
+func TestStopDropsARequestWhoseDelayEndsMeanwhile(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.Broker(1).Latency(300 * time.Millisecond)
+		dialRaw(t, k, "other").Send(metadataRequest())
+		k.On(fk.DeleteTopics).Delay(200 * time.Millisecond)
+		req := kmsg.NewPtrDeleteTopicsRequest()
+		req.Version, req.TopicNames = 4, []string{"o"}
+		admin := dialRaw(t, k, "admin")
+		admin.Send(req)
+		synctest.Wait()
+		require.Equal(t, 300*time.Millisecond, timeOf(func() { k.Broker(1).Stop() }))
+		_, err := admin.TryReceive(req)
+		require.Error(t, err)
+		_, err = k.Topic("o").Describe()
+		require.NoError(t, err)
+	}, fk.Topic("o", 1))
+}
+
+// A wait for a mutex stops the time of a bubble, so neither a latency nor the limit of Stop would end.
+func TestStopInABubbleWhileTheCallerHoldsAMutex(t *testing.T) {
+	t.Parallel()
+	for name, await := range map[string]func(k *fk.Cluster, lock func(*fk.Call)){
+		"hook before":     func(k *fk.Cluster, lock func(*fk.Call)) { k.On(fk.Metadata).From("c").Before(lock) },
+		"hook after":      func(k *fk.Cluster, lock func(*fk.Call)) { k.On(fk.Metadata).From("c").Observe(lock) },
+		"other goroutine": func(_ *fk.Cluster, lock func(*fk.Call)) { go lock(nil) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				k.Broker(1).Latency(time.Millisecond)
+				delayed := dialRaw(t, k, "delayed")
+				delayed.Send(metadataRequest())
+				synctest.Wait()
+
+				var mu sync.Mutex
+				entered := make(chan struct{})
+				mu.Lock()
+				defer mu.Unlock()
+				await(k, func(*fk.Call) {
+					close(entered)
+					mu.Lock()
+					defer mu.Unlock()
+				})
+				dialRaw(t, k, "c").Send(metadataRequest())
+				<-entered
+				require.Zero(t, timeOf(func() { k.Broker(1).Stop() }))
+				delayed.Receive(metadataRequest())
+			})
+		})
+	}
+}
+
+func TestConcurrentStopsLeaveNeitherBrokerListed(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		admin := dialBroker(t, k, "admin", k.Broker(3).Addr())
+		for range 300 {
+			var stopping sync.WaitGroup
+			stopping.Go(func() { k.Broker(1).Stop() })
+			stopping.Go(func() { k.Broker(2).Stop() })
+			stopping.Wait()
+			require.Len(t, admin.Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers, 1)
+			k.Broker(1).Start()
+			k.Broker(2).Start()
+		}
+	}, fk.Brokers(3))
+}
+
 func TestBrokerCountsAsStoppedWhileStopWaits(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
@@ -108,7 +176,7 @@ func TestBrokerCountsAsStoppedWhileStopWaits(t *testing.T) {
 			}
 			return ids
 		}
-		k.On(fk.Metadata).From("slow").Before(func(*fk.Call) { time.Sleep(time.Second / 2) })
+		k.On(fk.Metadata).From("slow").Observe(func(*fk.Call) { time.Sleep(time.Second / 2) })
 		slow := dialRaw(t, k, "slow")
 		slow.Send(metadataRequest())
 		synctest.Wait()

@@ -25,9 +25,10 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // partitions have no leader until Start.
 //
 // Stop waits up to a second for running hooks and for the responses that are ready, including those
-// that [BrokerHandle.Latency] or [BrokerHandle.Bandwidth] delays. It drops the requests that a hold, a
-// pause or a Delay blocks. If a hook calls Stop, it does not wait for hooks that are already running,
-// and writes delayed responses at once.
+// that [BrokerHandle.Latency] or [BrokerHandle.Bandwidth] delays. It drops the requests that it has not
+// handled yet, such as those that a hold, a pause or a Delay blocks. If a hook calls Stop, or if the
+// time of a bubble has stopped, Stop writes delayed responses at once and does not wait for hooks
+// that are already running.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.

@@ -24,7 +24,11 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
 		var shutdown *transport.Shutdown
-		if !c.Loop.Do(func() { shutdown = c.beginShutdown(n); handOver() }) {
+		if !c.Loop.Do(func() {
+			shutdown = c.beginShutdown(n)
+			shutdown.StopServing()
+			handOver()
+		}) {
 			return eventloop.ErrClosed
 		}
 		shutdown.Finish("the broker was stopped by the test")

@@ -56,6 +56,7 @@ func (c *Cluster) RemoveBroker(id int32) error {
 	if !c.Loop.Do(func() {
 		shutdown = c.beginShutdown(n)
 		if err = c.Meta.RemoveBroker(id); err == nil {
+			shutdown.StopServing()
 			n.Unlist()
 		}
 	}) {

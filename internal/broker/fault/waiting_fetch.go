@@ -19,6 +19,9 @@ type waitingFetch struct {
 
 // serve passes a request to its handler, and applies the rules that were added while a fetch waited.
 func (in *Injector) serve(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if err := r.DropIfStopping(); err != nil {
+		return nil, err
+	}
 	if r.Key != wire.Fetch && r.Key != wire.ShareFetch {
 		return next(r)
 	}

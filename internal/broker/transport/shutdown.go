@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -18,6 +20,7 @@ const drainTimeout = time.Second
 // of the leaders and coordinators ends, receives its response before the connection closes.
 type Shutdown struct {
 	server     *Server
+	conns      []*Conn
 	wasWaiting map[*Conn]bool // before the leaders moved, for anything but a callback
 }
 
@@ -31,36 +34,64 @@ func (n *Server) BeginShutdown() *Shutdown {
 	return s
 }
 
-// Finish stops the broker. Its connections begin no further request, and close together once their
-// responses are written. The broker counts as stopped meanwhile, so other controls need not wait. Call
-// Finish after the leaders have moved.
-func (s *Shutdown) Finish(why string) {
-	conns := s.server.stopListening()
-	for _, c := range conns {
+// StopServing makes the broker count as stopped. It accepts no further connection and handles no
+// further request. Call it in the turn of the loop that moves the leaders, or a change to another
+// broker would list this one as running again.
+func (s *Shutdown) StopServing() {
+	s.conns = s.server.stopListening()
+	for _, c := range s.conns {
 		c.isStopping.Store(true)
 	}
-	s.awaitResponses(conns)
-	for _, c := range conns {
+}
+
+// Finish closes the connections together, once their responses are written. Call it after
+// StopServing, but not on the loop.
+func (s *Shutdown) Finish(why string) {
+	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
+	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
+	// mutex also stops the time of a bubble, so the delayed responses are written at once.
+	switch {
+	case eventloop.InCallback():
+		s.endLatency()
+		s.await(func(c *Conn) bool { return c.owesResponse(s.wasWaiting[c]) })
+	case s.wouldFreezeBubble():
+		s.endLatency()
+		bubble.Yield()
+	default:
+		s.await(func(c *Conn) bool { return c.owesResponse(true) })
+	}
+	for _, c := range s.conns {
 		c.Close(why)
 	}
 }
 
-// awaitResponses waits up to drainTimeout until no response is on its way.
-func (s *Shutdown) awaitResponses(conns []*Conn) {
-	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
-	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
-	// mutex also stops the time of a bubble, so the delayed responses are written at once.
-	isFromHook := eventloop.InCallback()
-	if isFromHook {
-		for _, c := range conns {
-			c.endLatency()
-		}
+func (s *Shutdown) endLatency() {
+	for _, c := range s.conns {
+		c.endLatency()
 	}
-	ns := s.server.set
+}
+
+// wouldFreezeBubble reports whether a response is outstanding while the time of the caller's bubble
+// cannot advance, as when a hook waits for a mutex that the caller holds.
+func (s *Shutdown) wouldFreezeBubble() bool {
+	if !bubble.Active() {
+		return false
+	}
+	// Most responses need neither a hook nor time, so most stops avoid the cost of IsStalled.
+	s.await(func(c *Conn) bool {
+		phase, reason := c.activity()
+		return c.IsOpen() && phase != idle && reason == notWaiting
+	})
+	return slices.ContainsFunc(s.conns, func(c *Conn) bool { return c.owesResponse(true) }) && bubble.IsStalled()
+}
+
+// await waits up to drainTimeout until each connection has stopped being busy.
+func (s *Shutdown) await(isBusy func(*Conn) bool) {
+	ns, conns := s.server.set, s.conns
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	err := ns.Loop.Await(ctx, func() bool {
-		for len(conns) > 0 && !conns[0].owesResponse(!isFromHook || s.wasWaiting[conns[0]]) {
+		for len(conns) > 0 && !isBusy(conns[0]) {
 			conns = conns[1:]
 		}
 		return len(conns) == 0
@@ -88,4 +119,14 @@ func (c *Conn) awaitStop() error {
 	c.Waits(ForTimer, nil)
 	<-c.done
 	return eventloop.ErrClosed
+}
+
+// DropIfStopping treats a request whose broker has begun to stop as one that has just arrived. Call it
+// before a request is handled, if the request may have waited.
+func (r *Request) DropIfStopping() error {
+	// A request that waits for longer than the whole stop is handled, as after any other disconnect.
+	if c := r.Conn(); c != nil && c.isStopping.Load() && c.IsOpen() {
+		return c.awaitStop()
+	}
+	return nil
 }

@@ -25,6 +25,17 @@ const (
 // synctest.Wait meanwhile. Unlike a sleep, it does not move the clock. It costs more than both,
 // because it takes a dump of all goroutines.
 func Yield() bool {
+	_, ok := awaitBlocked()
+	return ok
+}
+
+// IsStalled is Yield, but reports whether a goroutine then keeps the bubble's time from advancing.
+func IsStalled() bool {
+	s, _ := awaitBlocked()
+	return len(s.blockers()) > 0
+}
+
+func awaitBlocked() (_ Snapshot, ok bool) {
 	self, began := caller(), faketime.RealNow()
 	for looks := 1; ; looks++ {
 		spin(min(time.Duration(looks*looks)*50*time.Microsecond, lockGrace))
@@ -34,10 +45,10 @@ func Yield() bool {
 		isBusy := len(s.waiting(busy)) > 0 || collecting == inBubble
 		mayContinue := len(s.blockers()) > 0 || collecting == unknownOrigin
 		if !isBusy && (!mayContinue || waited > lockGrace) {
-			return true
+			return s, true
 		}
 		if waited > YieldLimit && looks >= minLooks {
-			return false
+			return s, false
 		}
 	}
 }
@@ -75,7 +86,7 @@ func sharedDump() []goroutine {
 	return take()
 }
 
-func (g goroutine) yields() bool { return strings.Contains(g.stack, "/run/bubble.Yield(") }
+func (g goroutine) yields() bool { return strings.Contains(g.stack, "/run/bubble.awaitBlocked(") }
 
 // spin lets other goroutines run for d of real time. A bubble has no timer for that.
 func spin(d time.Duration) {
