@@ -21,6 +21,8 @@ func (p pair) clientDecides() bool {
 		return true // both the commit and the heartbeat are retried, and the commit blocks what follows it
 	case p.protocol.name == "classic" && first("MemberHandle.Fence") && second("Group.AwaitFetching"):
 		return true // the heartbeat of b comes directly before or after the fenced one of a
+	case p.state.name == "beat" && first("App.Stop") && second("Hold.Release", "Cluster.ReleaseAll"):
+		return true // b has repeated its held heartbeat on a new connection, and both are released together
 	}
 	return false
 }
