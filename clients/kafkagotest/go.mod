@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270104233802-5330f279b489
+	github.com/fakekafka/fakekafka v0.0.0-20270105032253-1d6d202f63a4
 	github.com/klauspost/compress v1.19.1
 	github.com/segmentio/kafka-go v0.4.20
 	github.com/xdg-go/scram v1.1.2
