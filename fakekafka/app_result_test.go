@@ -33,6 +33,17 @@ type kindError struct{ kind, cause error }
 func (e kindError) Error() string   { return e.kind.Error() + ": " + e.cause.Error() }
 func (e kindError) Unwrap() []error { return []error{e.kind, e.cause} }
 
+// markedError is a kindError that does not show its kind.
+type markedError struct{ kindError }
+
+func (e markedError) Error() string { return e.cause.Error() }
+
+// commaList is a list of two failures.
+type commaList []error
+
+func (l commaList) Error() string   { return fmt.Sprintf("db: %v, consumer: %v", l[0], l[1]) }
+func (l commaList) Unwrap() []error { return l }
+
 type statusError struct{ text string }
 
 func (e *statusError) Error() string { return e.text }
@@ -76,6 +87,9 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation with a kind": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return kindError{errPolling, ctx.Err()}
 	}},
+	"cancellation with a mark": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return markedError{kindError{errPolling, ctx.Err()}}
+	}},
 	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
 	}},
@@ -85,6 +99,9 @@ var instanceEnds = map[string]instanceEnd{
 
 	"error chained with a list": {want: "disk full", result: func(ctx context.Context) error {
 		return errorList{errDiskFull, errors.Join(ctx.Err())}
+	}},
+	"error before a comma": {want: "disk full", result: func(ctx context.Context) error {
+		return commaList{errDiskFull, ctx.Err()}
 	}},
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())

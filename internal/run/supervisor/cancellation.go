@@ -66,18 +66,19 @@ var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompil
 
 // isDescription reports whether the errors of a list probably describe one failure, as in
 // fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline between them separates failures,
-// unless it is quoted.
+// unless it is quoted. In the application's own type of list, so does a comma.
 func isDescription(list errorList) bool {
 	const verb = "\x00" // takes the place of each error's text
 	format := textOf(list)
 	for _, err := range list.Unwrap() {
 		format = strings.Replace(format, textOf(err), verb, 1)
 	}
-	if reflect.TypeOf(list) != formattedList && !strings.HasSuffix(format, ": "+verb) {
-		return false
+	separators := ";\n"
+	if reflect.TypeOf(list) != formattedList {
+		separators += ","
 	}
 	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
-	return !strings.ContainsAny(quotedText().ReplaceAllString(between, ""), ";\n")
+	return !strings.ContainsAny(quotedText().ReplaceAllString(between, ""), separators)
 }
 
 // chainedErrors returns the elements of a slice that matches its first element and unwraps to the
