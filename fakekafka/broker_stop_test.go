@@ -31,12 +31,12 @@ func TestStopWaitsOnlyForResponsesOnTheirWay(t *testing.T) {
 		isDelivered bool
 	}{
 		"nothing":      {func(*fk.Cluster) {}, 0, true},
-		"latency":      {func(k *fk.Cluster) { k.Broker(1).Latency(slow) }, slow, true},
-		"hook before":  {func(k *fk.Cluster) { k.On(fk.Metadata).Before(sleep) }, slow, false},
+		"latency":      {func(k *fk.Cluster) { k.Broker(1).Latency(slow) }, 0, true},
+		"hook before":  {func(k *fk.Cluster) { k.On(fk.Metadata).Before(sleep) }, 0, false},
 		"hook after":   {func(k *fk.Cluster) { k.On(fk.Metadata).Observe(sleep) }, slow, true},
-		"long latency": {func(k *fk.Cluster) { k.Broker(1).Latency(time.Minute) }, time.Second, false},
+		"long latency": {func(k *fk.Cluster) { k.Broker(1).Latency(time.Minute) }, 0, false},
 		"blocked hook": {func(k *fk.Cluster) {
-			k.On(fk.Metadata).Before(func(c *fk.Call) { <-c.Context().Done() })
+			k.On(fk.Metadata).Observe(func(c *fk.Call) { <-c.Context().Done() })
 		}, time.Second, false},
 		"hold":          {func(k *fk.Cluster) { k.On(fk.Metadata).Hold() }, 0, false},
 		"held response": {func(k *fk.Cluster) { k.On(fk.Metadata).HoldReply() }, 0, false},
@@ -45,7 +45,7 @@ func TestStopWaitsOnlyForResponsesOnTheirWay(t *testing.T) {
 		"latency before a hold": {func(k *fk.Cluster) {
 			k.Broker(1).Latency(slow)
 			k.On(fk.Metadata).After(1).Hold()
-		}, slow, true},
+		}, 0, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
@@ -85,7 +85,7 @@ func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
 		const hookTime = 500 * time.Millisecond
 		connected := dialRaw(t, k, "connected")
 		connected.Do(metadataRequest())
-		k.On(fk.Metadata).From("slow").Before(func(*fk.Call) { time.Sleep(hookTime) })
+		k.On(fk.Metadata).From("slow").Observe(func(*fk.Call) { time.Sleep(hookTime) })
 		dialRaw(t, k, "slow").Send(metadataRequest())
 		synctest.Wait()
 		var restarting sync.WaitGroup
@@ -102,7 +102,7 @@ func TestStoppingBrokerNeitherServesNorDisconnectsEarly(t *testing.T) {
 func TestStopDropsARequestWhoseDelayEndsMeanwhile(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		k.Broker(1).Latency(300 * time.Millisecond)
+		k.On(fk.Metadata).Observe(func(*fk.Call) { time.Sleep(300 * time.Millisecond) })
 		dialRaw(t, k, "other").Send(metadataRequest())
 		k.On(fk.DeleteTopics).Delay(200 * time.Millisecond)
 		req := kmsg.NewPtrDeleteTopicsRequest()
@@ -115,6 +115,35 @@ func TestStopDropsARequestWhoseDelayEndsMeanwhile(t *testing.T) {
 		require.Error(t, err)
 		_, err = k.Topic("o").Describe()
 		require.NoError(t, err)
+	}, fk.Topic("o", 1))
+}
+
+// A test can use such a hook to cause a duplicate.
+func TestRequestWhoseHookOutlastsARestartTakesEffect(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.DeleteTopics).Before(func(*fk.Call) { time.Sleep(100 * time.Millisecond) })
+		req := kmsg.NewPtrDeleteTopicsRequest()
+		req.Version, req.TopicNames = 4, []string{"o"}
+		dialRaw(t, k, "admin").Send(req)
+		synctest.Wait()
+		k.Broker(1).Restart()
+		time.Sleep(time.Second)
+		_, err := k.Topic("o").Describe()
+		require.Error(t, err)
+	}, fk.Topic("o", 1))
+}
+
+func TestStopWaitsASecondForAClientThatDoesNotRead(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.Topic("o").Produce(fk.Record{Value: make([]byte, 900_000)})
+		client := dialRaw(t, k, "c")
+		for range 20 {
+			client.Send(brokertest.FetchRequest("o", 0, 0))
+		}
+		synctest.Wait()
+		require.Equal(t, time.Second, timeOf(func() { k.Broker(1).Stop() }))
 	}, fk.Topic("o", 1))
 }
 
@@ -206,13 +235,13 @@ func TestStopInAHook(t *testing.T) {
 		fetch.Version = 4 // the leader change ends its wait
 		consumer.Send(fetch)
 
-		k.Broker(1).Latency(time.Minute)
+		k.Broker(1).Latency(time.Second / 2)
 		stopped := make(chan struct{})
-		k.On(fk.Metadata).From("bystander").Before(func(*fk.Call) { <-stopped })
+		k.On(fk.Metadata).From("bystander").Observe(func(*fk.Call) { <-stopped })
 		dialRaw(t, k, "bystander").Send(metadataRequest())
 		synctest.Wait()
 
-		k.On(fk.Metadata).From("caller").Before(func(*fk.Call) {
+		k.On(fk.Metadata).From("caller").Observe(func(*fk.Call) {
 			k.Broker(1).Stop()
 			close(stopped)
 		})

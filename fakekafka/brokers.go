@@ -24,11 +24,10 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // are lost only if a stalled replica takes over or the election is unclean. With a single broker,
 // partitions have no leader until Start.
 //
-// Stop waits up to a second for running hooks and for the responses that are ready, including those
-// that [BrokerHandle.Latency] or [BrokerHandle.Bandwidth] delays. It drops the requests that it has not
-// handled yet, such as those that a hold, a pause or a Delay blocks. If a hook calls Stop, or if the
-// time of a bubble has stopped, Stop writes delayed responses at once and does not wait for hooks
-// that are already running.
+// Stop first writes the responses that are ready, and those that [BrokerHandle.Latency] or
+// [BrokerHandle.Bandwidth] would deliver within a second. It waits up to a second for clients to read
+// them, and for running Observe and Rewrite hooks. It drops the requests that a hold, a pause or a Delay
+// blocks. If a hook calls Stop, it does not wait for hooks that are already running.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.

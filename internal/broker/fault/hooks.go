@@ -28,7 +28,11 @@ func (in *Injector) runHook(rule *Rule, call *Call, kind string, fn func()) bool
 // runCallback is eventloop.Runner.RunCallback for a rule's function. No control waits for the request
 // meanwhile, because the function may block, or be the caller of that control.
 func (in *Injector) runCallback(rule *Rule, call *Call, kind string, fn func() (take func())) bool {
-	call.Peer.Waits(transport.ForCallback, nil)
+	reason := transport.ForCallback
+	if call.Response != nil {
+		reason = transport.ForResponseHook
+	}
+	call.Peer.Waits(reason, nil)
 	defer call.Peer.Continues()
 	run := fn
 	if call.Peer.Ordered() {

@@ -194,7 +194,10 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 {
 				wait = max(wait, 0) + c.server.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
-			if wait > 0 && !eventloop.SleepUnless(wait, c.latencyEnded) && !c.IsOpen() {
+			due := time.Now().Add(wait)
+			isCutShort := wait > 0 && !eventloop.SleepUnless(wait, c.latencyEnded)
+			if isCutShort && (!c.IsOpen() || time.Until(due) > drainTimeout) {
+				c.Close("the broker stopped before a delayed response was due")
 				return
 			}
 			if err := c.writeFrame(d.turn, out, d.b); err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// drainTimeout limits, in real time, how long a stopping broker waits for clients to read their
-// responses.
+// drainTimeout limits how long a stopping broker waits for hooks, and for clients to read their
+// responses. It is also the longest remaining latency of a response that the broker still writes.
 const drainTimeout = time.Second
 
 // Shutdown is a broker's controlled shutdown. As on Kafka, a request that is ready, or that the move
@@ -22,6 +22,7 @@ type Shutdown struct {
 	server     *Server
 	conns      []*Conn
 	wasWaiting map[*Conn]bool // before the leaders moved, for anything but a callback
+	isFromHook bool
 }
 
 // BeginShutdown notes the requests that are waiting. Call it before the leaders move.
@@ -29,7 +30,7 @@ func (n *Server) BeginShutdown() *Shutdown {
 	s := &Shutdown{server: n, wasWaiting: map[*Conn]bool{}}
 	for _, c := range n.Connections() {
 		_, reason := c.activity()
-		s.wasWaiting[c] = reason != notWaiting && reason != ForCallback
+		s.wasWaiting[c] = reason != notWaiting && !reason.isCallback()
 	}
 	return s
 }
@@ -47,42 +48,32 @@ func (s *Shutdown) StopServing() {
 // Finish closes the connections together, once their responses are written. Call it after
 // StopServing, but not on the loop.
 func (s *Shutdown) Finish(why string) {
-	// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in a
-	// sync.Once. Only the hooks of the requests that the stop ends are then waited for. A wait for a
-	// mutex also stops the time of a bubble, so the delayed responses are written at once.
-	switch {
-	case eventloop.InCallback():
-		s.endLatency()
-		s.await(func(c *Conn) bool { return c.owesResponse(s.wasWaiting[c]) })
-	case s.wouldFreezeBubble():
-		s.endLatency()
-		bubble.Yield()
-	default:
-		s.await(func(c *Conn) bool { return c.owesResponse(true) })
+	s.isFromHook = eventloop.InCallback()
+	// Waiting for a latency would lengthen the outage, and would need the time of a bubble to advance.
+	for _, c := range s.conns {
+		c.endLatency()
+	}
+	if !s.wouldFreezeBubble() {
+		s.await(s.owesResponse)
 	}
 	for _, c := range s.conns {
 		c.Close(why)
 	}
 }
 
-func (s *Shutdown) endLatency() {
-	for _, c := range s.conns {
-		c.endLatency()
-	}
-}
-
 // wouldFreezeBubble reports whether a response is outstanding while the time of the caller's bubble
-// cannot advance, as when a hook waits for a mutex that the caller holds.
+// cannot advance, as when a hook waits for a mutex that the caller holds. All other responses have
+// then been written.
 func (s *Shutdown) wouldFreezeBubble() bool {
-	if !bubble.Active() {
+	// IsStalled stops the whole program, which is too slow for the hooks of a search.
+	if !bubble.Active() || s.isFromHook {
 		return false
 	}
-	// Most responses need neither a hook nor time, so most stops avoid the cost of IsStalled.
-	s.await(func(c *Conn) bool {
+	s.await(func(c *Conn) bool { // after that, most stops have no outstanding response
 		phase, reason := c.activity()
-		return c.IsOpen() && phase != idle && reason == notWaiting
+		return c.IsOpen() && phase == handling && reason == notWaiting
 	})
-	return slices.ContainsFunc(s.conns, func(c *Conn) bool { return c.owesResponse(true) }) && bubble.IsStalled()
+	return slices.ContainsFunc(s.conns, s.owesResponse) && bubble.IsStalled()
 }
 
 // await waits up to drainTimeout until each connection has stopped being busy.
@@ -103,14 +94,22 @@ func (s *Shutdown) await(isBusy func(*Conn) bool) {
 	}
 }
 
-// owesResponse reports whether a response is on its way. withHooks includes a request in a callback.
-func (c *Conn) owesResponse(withHooks bool) bool {
-	s := &c.state
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	reason := s.waitsFor()
-	isAdvancing := reason == notWaiting || (reason == ForCallback && withHooks)
-	return c.IsOpen() && (s.delayed > 0 || s.phase == writing || (s.phase == handling && isAdvancing))
+// owesResponse reports whether a connection's response is on its way.
+func (s *Shutdown) owesResponse(c *Conn) bool {
+	state := &c.state
+	state.mu.Lock()
+	defer state.mu.Unlock()
+	reason := state.waitsFor()
+	isAdvancing := reason == notWaiting
+	switch {
+	case reason.isCallback() && s.wasWaiting[c]: // the stop has ended its wait
+		isAdvancing = true
+	case reason == ForResponseHook:
+		// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in
+		// a sync.Once.
+		isAdvancing = !s.isFromHook
+	}
+	return c.IsOpen() && (state.delayed > 0 || state.phase == writing || (state.phase == handling && isAdvancing))
 }
 
 // awaitStop blocks a request that arrives during a shutdown until its connection is closed. A client

@@ -31,10 +31,13 @@ const (
 	ForLockstep        // the test has not admitted the member
 	ForReplicas
 	ForTimer
-	ForTest     // a hold or a pause
-	ForCallback // a user's function, which may block or call a control
-	ForClient   // to read its responses
+	ForTest         // a hold or a pause
+	ForCallback     // a user's function, which may block or call a control
+	ForResponseHook // a callback that has been given the response
+	ForClient       // to read its responses
 )
+
+func (r Reason) isCallback() bool { return r == ForCallback || r == ForResponseHook }
 
 // connState is what a connection is doing.
 //
@@ -103,7 +106,7 @@ func (s *connState) beginWait(reason Reason, until <-chan struct{}) {
 	s.reason, s.until = reason, until
 	switch {
 	case s.isReleased():
-	case reason == ForCallback: // it normally returns at once, so later controls still wait for the request
+	case reason.isCallback(): // it normally returns at once, so later controls still wait for the request
 		s.rests++
 	default:
 		s.endFreed()
