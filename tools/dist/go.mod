@@ -20,7 +20,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105032253-1d6d202f63a4
+	github.com/fakekafka/fakekafka v0.0.0-20270105033352-5d044a91ac98
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
