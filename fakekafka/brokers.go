@@ -27,7 +27,7 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // Stop first writes the responses that are ready, and those that [BrokerHandle.Latency] or
 // [BrokerHandle.Bandwidth] would deliver within a second. It waits up to a second for clients to read
 // them, and for running Observe and Rewrite hooks. It drops the requests that a hold, a pause or a Delay
-// blocks. If a hook calls Stop, it does not wait for hooks that are already running.
+// blocks. When called from a hook, Stop does not wait for hooks that are already running.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.
