@@ -38,6 +38,13 @@ type markedError struct{ kindError }
 
 func (e markedError) Error() string { return e.cause.Error() }
 
+// fieldsError is a kindError that prints other fields too.
+type fieldsError struct{ kindError }
+
+func (e fieldsError) Error() string {
+	return fmt.Sprintf("%v (topic a, partition 1): %v", e.kind, e.cause)
+}
+
 // commaList is a list of two failures.
 type commaList []error
 
@@ -90,6 +97,9 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation with a mark": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return markedError{kindError{errPolling, ctx.Err()}}
 	}},
+	"cancellation with fields": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fieldsError{kindError{errPolling, ctx.Err()}}
+	}},
 	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
 	}},
@@ -102,6 +112,9 @@ var instanceEnds = map[string]instanceEnd{
 	}},
 	"error before a comma": {want: "disk full", result: func(ctx context.Context) error {
 		return commaList{errDiskFull, ctx.Err()}
+	}},
+	"quoted error": {want: "disk full", result: func(ctx context.Context) error {
+		return fmt.Errorf(`flush: "%w"; poll: "%w"`, errDiskFull, ctx.Err())
 	}},
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())

@@ -59,26 +59,28 @@ type errorList interface {
 	Unwrap() []error
 }
 
-// formattedList is the type that fmt.Errorf returns for several %w verbs.
-var formattedList = reflect.TypeOf(fmt.Errorf("%w%w", context.Canceled, context.Canceled))
-
-var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:[^"\\\x00]|\\.)*"`) })
+var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:[^"\\]|\\.)*"`) })
 
 // isDescription reports whether the errors of a list probably describe one failure, as in
 // fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline between them separates failures,
-// unless it is quoted. In the application's own type of list, so does a comma.
+// unless it is quoted. The elements of a slice are always separate failures.
 func isDescription(list errorList) bool {
+	if reflect.TypeOf(list).Kind() == reflect.Slice {
+		return false
+	}
 	const verb = "\x00" // takes the place of each error's text
 	format := textOf(list)
 	for _, err := range list.Unwrap() {
 		format = strings.Replace(format, textOf(err), verb, 1)
 	}
-	separators := ";\n"
-	if reflect.TypeOf(list) != formattedList {
-		separators += ","
-	}
+	format = quotedText().ReplaceAllStringFunc(format, func(quoted string) string {
+		if strings.Contains(quoted, verb) {
+			return quoted
+		}
+		return ""
+	})
 	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
-	return !strings.ContainsAny(quotedText().ReplaceAllString(between, ""), separators)
+	return !strings.ContainsAny(between, ";\n")
 }
 
 // chainedErrors returns the elements of a slice that matches its first element and unwraps to the
