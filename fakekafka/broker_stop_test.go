@@ -147,6 +147,37 @@ func TestStopWaitsASecondForAClientThatDoesNotRead(t *testing.T) {
 	}, fk.Topic("o", 1))
 }
 
+func TestStopContinuesOnceItHasDroppedADelayedResponse(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.Broker(1).Latency(time.Minute)
+		took := make(chan time.Duration)
+		for range 100 { // the check can also come after the drop
+			k.On(fk.Metadata).After(1).Times(1).Before(func(*fk.Call) {
+				time.Sleep(time.Millisecond) // the first response is then waiting in the queue
+				took <- timeOf(func() { k.Broker(1).Restart() })
+			})
+			client := dialRaw(t, k, "c")
+			client.Send(metadataRequest())
+			client.Send(metadataRequest())
+			require.Zero(t, <-took)
+			synctest.Wait()
+		}
+	})
+}
+
+func TestRestartFreesTheBandwidthOfDroppedResponses(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.Topic("o").Produce(fk.Record{Value: make([]byte, 500_000)})
+		k.Broker(1).Bandwidth(10_000)
+		dialRaw(t, k, "before").Send(brokertest.FetchRequest("o", 0, 0))
+		time.Sleep(time.Second)
+		k.Broker(1).Restart()
+		require.Less(t, timeOf(func() { dialRaw(t, k, "after").Do(metadataRequest()) }), time.Second)
+	}, fk.Topic("o", 1))
+}
+
 // A wait for a mutex stops the time of a bubble, so neither a latency nor the limit of Stop would end.
 func TestStopInABubbleWhileTheCallerHoldsAMutex(t *testing.T) {
 	t.Parallel()

@@ -24,10 +24,11 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // are lost only if a stalled replica takes over or the election is unclean. With a single broker,
 // partitions have no leader until Start.
 //
-// Stop first writes the responses that are ready, and those that [BrokerHandle.Latency] or
-// [BrokerHandle.Bandwidth] would deliver within a second. It waits up to a second for clients to read
-// them, and for running Observe and Rewrite hooks. It drops the requests that a hold, a pause or a Delay
-// blocks. When called from a hook, Stop does not wait for hooks that are already running.
+// Stop writes the responses that are ready. It also writes, at once, those that [BrokerHandle.Latency]
+// or [BrokerHandle.Bandwidth] would deliver within a second. It waits up to a second for these writes,
+// and for running Observe and Rewrite hooks. It drops the requests and responses that a hold, a pause
+// or a Delay blocks. When called from a hook, Stop waits only for the hooks of the responses that it
+// causes, such as that of a waiting fetch.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.

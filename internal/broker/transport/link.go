@@ -41,6 +41,13 @@ func (p *pacer) take(now time.Time, n int, perSecond int64) time.Duration {
 	return p.free.Sub(now)
 }
 
+// reset cancels all reservations.
+func (p *pacer) reset() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.free = time.Time{}
+}
+
 // SetLatency delays every response of a broker by d. Zero removes the delay.
 func (ns *Servers) SetLatency(broker int32, d time.Duration) error {
 	n, err := ns.Find(broker)
@@ -176,6 +183,7 @@ func (u *sendQueue) written(d delayedResponse) {
 }
 
 func (c *Conn) deliver(u *sendQueue, out io.Writer) {
+	defer c.server.set.Loop.Notify() // a stop may wait for the responses that are left
 	for {
 		u.mu.Lock()
 		list := u.queue

@@ -47,6 +47,9 @@ func (n *Server) Start(ready <-chan struct{}) error {
 	if err := n.open(); err != nil {
 		return err
 	}
+	// The traffic that the stop has dropped uses no bandwidth.
+	n.link.in.reset()
+	n.link.out.reset()
 	n.mu.Lock()
 	n.ready = ready
 	n.mu.Unlock()
