@@ -199,7 +199,8 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 		}
 		for _, d := range list {
 			wait := time.Until(d.at)
-			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 {
+			// The response for a closed connection must not use the bandwidth of a restarted broker.
+			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 && c.IsOpen() {
 				wait = max(wait, 0) + c.server.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
 			due := time.Now().Add(wait)
