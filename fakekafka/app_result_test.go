@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,6 +51,17 @@ type commaList []error
 
 func (l commaList) Error() string   { return fmt.Sprintf("db: %v, consumer: %v", l[0], l[1]) }
 func (l commaList) Unwrap() []error { return l }
+
+// causeList is one failure, followed by its cause.
+type causeList []error
+
+func (l causeList) Error() string   { return fmt.Sprintf("%v: %v", l[0], l[1]) }
+func (l causeList) Unwrap() []error { return l }
+
+// varyingError has another text in each call, like an error that prints the entries of a map.
+type varyingError struct{ calls atomic.Int32 }
+
+func (e *varyingError) Error() string { return fmt.Sprintf("disk full (%d)", e.calls.Add(1)) }
 
 type statusError struct{ text string }
 
@@ -103,6 +115,12 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
 	}},
+	"cancellation after an unpaired quote": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf(`item 27": %w: query %q: %w`, errPolling, "SELECT 1;", ctx.Err())
+	}},
+	"cancellation as a cause in a slice": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return causeList{errPolling, ctx.Err()}
+	}},
 	"chained cancellations": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return errorList{fmt.Errorf("%w: reader", ctx.Err()), fmt.Errorf("%w: writer", ctx.Err())}
 	}},
@@ -112,6 +130,9 @@ var instanceEnds = map[string]instanceEnd{
 	}},
 	"error before a comma": {want: "disk full", result: func(ctx context.Context) error {
 		return commaList{errDiskFull, ctx.Err()}
+	}},
+	"joined error with a varying text": {want: "disk full", result: func(ctx context.Context) error {
+		return errors.Join(new(varyingError), ctx.Err())
 	}},
 	"quoted error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf(`flush: "%w"; poll: "%w"`, errDiskFull, ctx.Err())

@@ -59,13 +59,15 @@ type errorList interface {
 	Unwrap() []error
 }
 
-var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:[^"\\]|\\.)*"`) })
+// quotedText matches a quotation. A quote directly after a letter or a digit does not begin one.
+var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\B"(?:[^"\\]|\\.)*"`) })
 
 // isDescription reports whether the errors of a list probably describe one failure, as in
 // fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline between them separates failures,
-// unless it is quoted. The elements of a slice are always separate failures.
+// unless it is quoted. The elements of a slice are separate failures, unless a colon follows the first.
 func isDescription(list errorList) bool {
-	if reflect.TypeOf(list).Kind() == reflect.Slice {
+	// The text is no evidence here, because that of an element can be empty or vary between calls.
+	if reflect.TypeOf(list) == reflect.TypeOf(errors.Join(context.Canceled, context.Canceled)) {
 		return false
 	}
 	const verb = "\x00" // takes the place of each error's text
@@ -80,6 +82,9 @@ func isDescription(list errorList) bool {
 		return ""
 	})
 	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
+	if reflect.TypeOf(list).Kind() == reflect.Slice && !strings.HasPrefix(between, verb+":") {
+		return false
+	}
 	return !strings.ContainsAny(between, ";\n")
 }
 
