@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/containerd/errdefs v1.0.0
-	github.com/fakekafka/fakekafka v0.0.0-20270105043305-f5dd4f670b79
+	github.com/fakekafka/fakekafka v0.0.0-20270105062031-4b85af38f9f6
 	github.com/moby/moby/api v1.54.1
 	github.com/testcontainers/testcontainers-go v0.42.0
 )
