@@ -58,6 +58,18 @@ type causeList []error
 func (l causeList) Error() string   { return fmt.Sprintf("%v: %v", l[0], l[1]) }
 func (l causeList) Unwrap() []error { return l }
 
+// formattedList prints its elements with the format that is its first element.
+type formattedList []error
+
+func (l formattedList) Unwrap() []error { return l[1:] }
+func (l formattedList) Error() string {
+	text := l[0].Error()
+	for _, err := range l[1:] {
+		text = strings.Replace(text, "%v", err.Error(), 1)
+	}
+	return text
+}
+
 // varyingError has another text in each call, like an error that prints the entries of a map.
 type varyingError struct{ calls atomic.Int32 }
 
@@ -118,8 +130,14 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation after an unpaired quote": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf(`item 27": %w: query %q: %w`, errPolling, "SELECT 1;", ctx.Err())
 	}},
+	"cancellation after a quotation without a space": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("%w: query%q: %w", errPolling, "a;b", ctx.Err())
+	}},
 	"cancellation as a cause in a slice": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return causeList{errPolling, ctx.Err()}
+	}},
+	"cancellation as a named cause in a slice": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return formattedList{errors.New("%v: caused by %v"), errPolling, ctx.Err()}
 	}},
 	"chained cancellations": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return errorList{fmt.Errorf("%w: reader", ctx.Err()), fmt.Errorf("%w: writer", ctx.Err())}
@@ -133,6 +151,18 @@ var instanceEnds = map[string]instanceEnd{
 	}},
 	"joined error with a varying text": {want: "disk full", result: func(ctx context.Context) error {
 		return errors.Join(new(varyingError), ctx.Err())
+	}},
+	"error with a place in a slice": {want: "disk full", result: func(ctx context.Context) error {
+		return formattedList{errors.New("%v: in db, %v: in consumer"), errDiskFull, ctx.Err()}
+	}},
+	"error in brackets in a slice": {want: "disk full", result: func(ctx context.Context) error {
+		return formattedList{errors.New("[%v: worker 0] [%v: worker 1]"), errDiskFull, ctx.Err()}
+	}},
+	"labeled error in a slice": {want: "disk full", result: func(ctx context.Context) error {
+		return formattedList{errors.New("%v: %v, %v"), errPolling, errDiskFull, ctx.Err()}
+	}},
+	"error before a quotation without a space": {want: "disk full", result: func(ctx context.Context) error {
+		return fmt.Errorf("%w in file%q; topic %q: %w", errDiskFull, "dir/", "o", ctx.Err())
 	}},
 	"quoted error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf(`flush: "%w"; poll: "%w"`, errDiskFull, ctx.Err())

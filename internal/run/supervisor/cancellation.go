@@ -15,7 +15,7 @@ import (
 // errors.Is, it is false if the cancellation is joined with another error.
 func onlyCancellation(err error) bool {
 	switch wrapper := err.(type) {
-	case interface{ Unwrap() []error }:
+	case errorList:
 		return !slices.ContainsFunc(wrapper.Unwrap(), func(err error) bool { return err != nil && !onlyCancellation(err) })
 	case interface{ Unwrap() error }:
 		if inner := wrapper.Unwrap(); inner != nil {
@@ -59,12 +59,9 @@ type errorList interface {
 	Unwrap() []error
 }
 
-// quotedText matches a quotation. A quote directly after a letter or a digit does not begin one.
-var quotedText = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\B"(?:[^"\\]|\\.)*"`) })
-
 // isDescription reports whether the errors of a list probably describe one failure, as in
 // fmt.Errorf("%w: %w", ErrPoll, err). A semicolon or a newline between them separates failures,
-// unless it is quoted. The elements of a slice are separate failures, unless a colon follows the first.
+// unless it is quoted. The elements of a slice are separate failures, unless colons link them.
 func isDescription(list errorList) bool {
 	// The text is no evidence here, because that of an element can be empty or vary between calls.
 	if reflect.TypeOf(list) == reflect.TypeOf(errors.Join(context.Canceled, context.Canceled)) {
@@ -75,17 +72,40 @@ func isDescription(list errorList) bool {
 	for _, err := range list.Unwrap() {
 		format = strings.Replace(format, textOf(err), verb, 1)
 	}
-	format = quotedText().ReplaceAllStringFunc(format, func(quoted string) string {
+	format = quotationsOf(format).ReplaceAllStringFunc(format, func(quoted string) string {
 		if strings.Contains(quoted, verb) {
 			return quoted
 		}
 		return ""
 	})
 	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
-	if reflect.TypeOf(list).Kind() == reflect.Slice && !strings.HasPrefix(between, verb+":") {
-		return false
+	if reflect.TypeOf(list).Kind() == reflect.Slice {
+		gaps := strings.FieldsFunc(between, func(r rune) bool { return string(r) == verb })
+		separates := func(gap string) bool { return !causeLink().MatchString(gap) }
+		if len(gaps) == 0 || slices.ContainsFunc(gaps, separates) {
+			return false
+		}
 	}
 	return !strings.ContainsAny(between, ";\n")
+}
+
+// causeLink matches the text between a failure and its cause, such as ": " or ": caused by ".
+var causeLink = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^:(?:.*[:\pL])? ?$`) })
+
+const quotation = `"(?:[^"\\]|\\.)*"`
+
+var (
+	anyQuotation      = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(quotation) })
+	detachedQuotation = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\B` + quotation) })
+)
+
+// quotationsOf returns the pattern of the quotations in a text. If a quote has no partner, it is
+// probably one that directly follows a word, as in `item 27"`.
+func quotationsOf(text string) *regexp.Regexp {
+	if strings.Contains(anyQuotation().ReplaceAllString(text, ""), `"`) {
+		return detachedQuotation()
+	}
+	return anyQuotation()
 }
 
 // chainedErrors returns the elements of a slice that matches its first element and unwraps to the
