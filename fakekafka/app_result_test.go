@@ -127,6 +127,18 @@ var instanceEnds = map[string]instanceEnd{
 	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
 	}},
+	"cancellation with a repeated label": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("stopped polling; %w: %w; polling has ended", errPolling, ctx.Err())
+	}},
+	"cancellation that repeats its label": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("%w (%w)", fmt.Errorf("polling; stopped: %w", ctx.Err()), errPolling)
+	}},
+	"repeated cancellation with a label": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("%v\n%w: %w", ctx.Err(), errPolling, ctx.Err())
+	}},
+	"cancellation with an empty label": {isAmbiguous: true, result: func(ctx context.Context) error {
+		return fmt.Errorf("stopping; %w%w", errors.New(""), ctx.Err())
+	}},
 	"cancellation after an unpaired quote": {isAmbiguous: true, result: func(ctx context.Context) error {
 		return fmt.Errorf(`item 27": %w: query %q: %w`, errPolling, "SELECT 1;", ctx.Err())
 	}},
@@ -166,6 +178,9 @@ var instanceEnds = map[string]instanceEnd{
 	}},
 	"quoted error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf(`flush: "%w"; poll: "%w"`, errDiskFull, ctx.Err())
+	}},
+	"repeated error": {want: "disk full", result: func(ctx context.Context) error {
+		return fmt.Errorf("%v: flush: %w; poll: %w", errDiskFull, errDiskFull, ctx.Err())
 	}},
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())

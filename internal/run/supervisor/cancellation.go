@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -67,26 +68,44 @@ func isDescription(list errorList) bool {
 	if reflect.TypeOf(list) == reflect.TypeOf(errors.Join(context.Canceled, context.Canceled)) {
 		return false
 	}
-	const verb = "\x00" // takes the place of each error's text
-	format := textOf(list)
-	for _, err := range list.Unwrap() {
-		format = strings.Replace(format, textOf(err), verb, 1)
+	isSlice := reflect.TypeOf(list).Kind() == reflect.Slice
+	separates := func(gap string) bool {
+		return strings.ContainsAny(gap, ";\n") || (isSlice && !causeLink().MatchString(gap))
 	}
-	format = quotationsOf(format).ReplaceAllStringFunc(format, func(quoted string) string {
-		if strings.Contains(quoted, verb) {
+	// The surrounding text can repeat that of an error, so one passage that shows all errors is enough.
+	shown, passage := map[string]bool{}, map[string]bool{}
+	largest := 0
+	for i, part := range strings.Split(formatOf(list), verbMark) {
+		if i%2 == 1 {
+			shown[part], passage[part] = true, true
+			largest = max(largest, len(passage))
+		} else if separates(part) {
+			clear(passage)
+		}
+	}
+	return largest == len(shown) && (!isSlice || largest > 1)
+}
+
+const verbMark = "\x00"
+
+// formatOf returns the text of a list without its other quotations. In place of each error's text, it
+// has the error's index between two verbMarks.
+func formatOf(list errorList) string {
+	var verbs [][]string
+	for i, err := range list.Unwrap() {
+		if text := textOf(err); text != "" {
+			verbs = append(verbs, []string{text, verbMark + strconv.Itoa(i) + verbMark})
+		}
+	}
+	// The longest text is first, because it can begin with another.
+	slices.SortStableFunc(verbs, func(a, b []string) int { return len(b[0]) - len(a[0]) })
+	format := strings.NewReplacer(slices.Concat(verbs...)...).Replace(textOf(list))
+	return quotationsOf(format).ReplaceAllStringFunc(format, func(quoted string) string {
+		if strings.Contains(quoted, verbMark) {
 			return quoted
 		}
 		return ""
 	})
-	between := strings.TrimFunc(format, func(r rune) bool { return string(r) != verb })
-	if reflect.TypeOf(list).Kind() == reflect.Slice {
-		gaps := strings.FieldsFunc(between, func(r rune) bool { return string(r) == verb })
-		separates := func(gap string) bool { return !causeLink().MatchString(gap) }
-		if len(gaps) == 0 || slices.ContainsFunc(gaps, separates) {
-			return false
-		}
-	}
-	return !strings.ContainsAny(between, ";\n")
 }
 
 // causeLink matches the text between a failure and its cause, such as ": " or ": caused by ".
