@@ -192,6 +192,23 @@ func TestResponseOfAHookThatOutlastsARestartUsesNoBandwidth(t *testing.T) {
 	}, fk.Topic("o", 1))
 }
 
+func TestResponseThatStopDropsAfterStartUsesNoBandwidth(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.Topic("o").Produce(fk.Record{Value: make([]byte, 500_000)})
+		k.Broker(1).Bandwidth(10_000)
+		k.On(fk.Fetch).Times(1).Observe(func(*fk.Call) { time.Sleep(time.Second / 2) })
+		dialRaw(t, k, "before").Send(brokertest.FetchRequest("o", 0, 0))
+		time.Sleep(100 * time.Millisecond)
+		var stopping sync.WaitGroup
+		stopping.Go(func() { k.Broker(1).Stop() })
+		synctest.Wait()
+		k.Broker(1).Start()
+		stopping.Wait()
+		require.Less(t, timeOf(func() { dialRaw(t, k, "after").Do(metadataRequest()) }), time.Second)
+	}, fk.Topic("o", 1))
+}
+
 // A wait for a mutex stops the time of a bubble, so neither a latency nor the limit of Stop would end.
 func TestStopInABubbleWhileTheCallerHoldsAMutex(t *testing.T) {
 	t.Parallel()

@@ -41,6 +41,7 @@ type Conn struct {
 	fetch  wire.FetchEncoder
 	mute   time.Duration // how long to stop reading after the next response, because of a quota
 
+	pacers       *pacers
 	sendQueue    *sendQueue      // delayed responses; nil until the link has latency or a bandwidth limit
 	latencyEnded <-chan struct{} // closed by endLatency and by Close; the queue then delays nothing
 	endLatency   context.CancelFunc

@@ -21,8 +21,11 @@ import (
 type link struct {
 	latency   atomic.Int64 // nanoseconds
 	bandwidth atomic.Int64 // bytes per second in each direction; 0 for no limit
-	in, out   pacer
 }
+
+// pacers divide the bandwidth among the connections of one start of a broker. The traffic that a stop
+// drops therefore uses none after the next start.
+type pacers struct{ in, out pacer }
 
 // pacer divides the bandwidth of one direction among all connections.
 type pacer struct {
@@ -39,13 +42,6 @@ func (p *pacer) take(now time.Time, n int, perSecond int64) time.Duration {
 	}
 	p.free = p.free.Add(time.Duration(float64(n) / float64(perSecond) * float64(time.Second)))
 	return p.free.Sub(now)
-}
-
-// reset cancels all reservations.
-func (p *pacer) reset() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.free = time.Time{}
 }
 
 // SetLatency delays every response of a broker by d. Zero removes the delay.
@@ -90,7 +86,7 @@ func (c *Conn) received(n int) error {
 		c.Waits(ForTimer, nil)
 		defer c.Continues()
 	}
-	if !eventloop.SleepUnless(c.server.link.in.take(time.Now(), n, perSecond), c.done) {
+	if !eventloop.SleepUnless(c.pacers.in.take(time.Now(), n, perSecond), c.done) {
 		return net.ErrClosed
 	}
 	return nil
@@ -199,9 +195,8 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 		}
 		for _, d := range list {
 			wait := time.Until(d.at)
-			// The response for a closed connection must not use the bandwidth of a restarted broker.
 			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 && c.IsOpen() {
-				wait = max(wait, 0) + c.server.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
+				wait = max(wait, 0) + c.pacers.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
 			due := time.Now().Add(wait)
 			isCutShort := wait > 0 && !eventloop.SleepUnless(wait, c.latencyEnded)

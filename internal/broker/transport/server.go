@@ -30,6 +30,7 @@ type Server struct {
 	sockets map[*Listener]net.Listener // nil while stopped
 	stopped chan struct{}              // closed by Stop; nil while stopped
 	ready   <-chan struct{}            // see Start
+	pacers  *pacers                    // of the latest start
 	conns   map[*Conn]struct{}
 	idle    *time.Timer // runs closeIdle; nil before the first connection, or without an idle limit
 
@@ -47,9 +48,6 @@ func (n *Server) Start(ready <-chan struct{}) error {
 	if err := n.open(); err != nil {
 		return err
 	}
-	// The traffic that the stop has dropped uses no bandwidth.
-	n.link.in.reset()
-	n.link.out.reset()
 	n.mu.Lock()
 	n.ready = ready
 	n.mu.Unlock()
@@ -76,7 +74,7 @@ func (n *Server) open() error {
 	n.set.hooks.Starting(n.ID)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.sockets, n.stopped = sockets, make(chan struct{})
+	n.sockets, n.stopped, n.pacers = sockets, make(chan struct{}), new(pacers)
 	return nil
 }
 
@@ -174,7 +172,7 @@ func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{})
 		gone := !includesSocket(n.sockets[l], socket)
 		refused := gone || c.Severed() // detach may have missed it
 		if !refused {
-			n.conns[c] = struct{}{}
+			n.conns[c], c.pacers = struct{}{}, n.pacers
 			n.watchIdle(stopped)
 		}
 		n.mu.Unlock()
