@@ -467,6 +467,28 @@ func TestFaultSelectsAndCounts(t *testing.T) {
 	})
 }
 
+// Kafka returns these errors for a whole request or topic.
+func TestFaultFailsOnlyItsPartitionWithAnyError(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		for _, err := range []*kerr.Error{kerr.TopicAuthorizationFailed, kerr.InvalidRequiredAcks} {
+			r.Fault(kfake.Fault{Topic: "t", Partitions: []int32{1}, Err: err})
+			equal(t, r.produceToBoth(), map[int32]int16{0: 0, 1: err.Code})
+		}
+		equal(t, r.ends(), []int64{2, 0})
+
+		r.coordinated("g")
+		r.Fault(kfake.Fault{Topic: "t", Partitions: []int32{1}, Err: kerr.NotCoordinator})
+		resp := ask[*kmsg.OffsetCommitResponse](r.dial(0), &kmsg.OffsetCommitRequest{Version: 2, Group: "g", Generation: -1, Topics: []kmsg.OffsetCommitRequestTopic{
+			{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}, {Partition: 1, Offset: 1}}}}})
+		codes := map[int32]int16{}
+		for _, p := range resp.Topics[0].Partitions {
+			codes[p.Partition] = p.ErrorCode
+		}
+		equal(t, codes, map[int32]int16{0: 0, 1: kerr.NotCoordinator.Code})
+		equal(t, len(r.GroupInfo("g").Commits["t"]), 1)
+	})
+}
+
 func TestFaultByCoordinatorKeyAndTopicID(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		find := func(kind int8, key string) int16 {
