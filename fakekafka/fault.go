@@ -82,11 +82,10 @@ func newCall(c *fault.Call) *Call {
 // HoldReply) still apply. Under [Start], a rule that never acts fails the test, unless it is
 // Optional.
 type FaultRule struct {
-	k      *Cluster
-	rule   *fault.Rule
-	name   string
-	forced bool
-	added  bool
+	k     *Cluster
+	rule  *fault.Rule
+	name  string
+	added bool
 	// nilFunc is set if a hook or predicate was nil.
 	nilFunc bool
 	// emptyArg is the first filter that got an empty name or a negative partition. Such a rule is
@@ -194,10 +193,13 @@ func (f *FaultRule) When(fn func(*Call) bool) *FaultRule {
 	return f.addFilter(func(r *fault.Rule) { r.When = func(c *fault.Call) bool { return fn(newCall(c)) } }, ".When(…)")
 }
 
-// Forced allows Fail with a code that Apache Kafka never returns for this API.
+// Forced allows Fail with a code that Apache Kafka never returns for this API. It also lets
+// an error of a whole commit, topic or controller fail only the selected entries, as NOT_COORDINATOR
+// for one partition of an OffsetCommit. Errors that the response has only for a request, group or
+// transaction keep their scope.
 func (f *FaultRule) Forced() *FaultRule {
 	f.k.helper.Helper()
-	return f.addFilter(func(*fault.Rule) { f.forced = true }, ".Forced()")
+	return f.addFilter(func(r *fault.Rule) { r.Forced = true }, ".Forced()")
 }
 
 // add validates the rule, gives it its action and activates it.
@@ -263,7 +265,7 @@ func (f *FaultRule) validate(a fault.Action) error {
 			"times must be at least 1, and after at least 0"))
 	case r.Broker != nil && f.k.checkBroker(int(*r.Broker)) != nil:
 		return f.k.checkBroker(int(*r.Broker))
-	case a.Fail != nil && !f.forced:
+	case a.Fail != nil && !r.Forced:
 		if err := protocol.CheckFail(f.k.core.Options.Broker.Release, r.Key, *a.Fail); err != nil {
 			return fmt.Errorf("%w; %s sends it anyway", err, f.k.pick("Forced()", `"forced"`))
 		}
@@ -276,7 +278,8 @@ func (f *FaultRule) validate(a fault.Action) error {
 // selected part fails, and the rest of the request is served.
 //
 // Errors keep the scope that they have in Kafka. NOT_CONTROLLER fails a whole ElectLeaders
-// request, and NOT_COORDINATOR fails a whole group in OffsetFetch. If one partition of
+// request, and NOT_COORDINATOR fails a whole OffsetCommit, or a whole group in OffsetFetch.
+// TOPIC_AUTHORIZATION_FAILED fails a whole topic, except in a fetch. If one partition of
 // AddPartitionsToTxn fails, the others get OPERATION_NOT_ATTEMPTED.
 //
 // Fail rejects a code that Kafka never returns for the API, unless the rule is Forced.

@@ -32,6 +32,7 @@ func TestFailRejectsWholeRequest(t *testing.T) {
 		{wire.OffsetFetch, 0, 7, onePartition, wire.NotCoordinator},
 		{wire.AddPartitionsToTxn, 4, 20, onePartition, wire.ClusterAuthorizationFailed},
 		{wire.FindCoordinator, 0, 3, oneGroup, wire.CoordinatorNotAvailable},
+		{wire.Metadata, 0, 20, oneTopic, wire.InvalidRequest},
 		// These rules match every entry.
 		{wire.ListOffsets, 0, 20, faultTarget{Partition: -1}, wire.NotLeaderOrFollower},
 		{wire.OffsetCommit, 0, 20, oneGroup, wire.NotCoordinator},

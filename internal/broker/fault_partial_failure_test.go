@@ -173,7 +173,10 @@ func partialCases() []*partialCase {
 
 		// Groups.
 		{key: wire.OffsetCommit, rule: onePartition, code: wire.OffsetMetadataTooLarge, prepare: createCoordinators, fill: commitOffsets, effect: committed},
-		{what: "with a group", key: wire.OffsetCommit, rule: faultTarget{Topic: "orders", Partition: 1, Group: "billing"}, code: wire.IllegalGeneration, prepare: createCoordinators, fill: commitOffsets, effect: committed},
+		{what: "with a group", key: wire.OffsetCommit, rule: faultTarget{Topic: "orders", Partition: 1, Group: "billing"}, code: wire.IllegalGeneration, prepare: createCoordinators, fill: commitOffsets, effect: committed,
+			fails: failing(wire.IllegalGeneration, "orders/0", "orders/1", "refunds/0", "refunds/1")},
+		{what: "one partition of a group", key: wire.OffsetCommit, rule: faultTarget{Topic: "orders", Partition: 1, Group: "billing"}, code: wire.OffsetMetadataTooLarge,
+			prepare: createCoordinators, fill: commitOffsets, effect: committed},
 		{key: wire.OffsetFetch, to: 7, rule: onePartition, code: wire.UnstableOffsetCommit, prepare: commitAll},
 		{what: "in all groups", key: wire.OffsetFetch, from: 8, rule: onePartition, code: wire.UnstableOffsetCommit, prepare: commitAll,
 			fails: map[string]wire.Code{"billing/orders/1": wire.UnstableOffsetCommit, "shipping/orders/1": wire.UnstableOffsetCommit}},
@@ -185,7 +188,9 @@ func partialCases() []*partialCase {
 				r := req.(*kmsg.OffsetFetchRequest)
 				r.Groups[0].Topics = r.Groups[0].Topics[1:]
 			}},
-		{key: wire.OffsetDelete, rule: onePartition, code: wire.GroupSubscribedToTopic, prepare: commitAll, effect: committed},
+		{key: wire.OffsetDelete, rule: onePartition, code: wire.UnknownTopicOrPartition, prepare: commitAll, effect: committed},
+		{what: "the topic's error", key: wire.OffsetDelete, rule: onePartition, code: wire.GroupSubscribedToTopic, prepare: commitAll, effect: committed,
+			fails: failing(wire.GroupSubscribedToTopic, "orders/0", "orders/1")},
 		{key: wire.DescribeGroups, rule: oneGroup, code: wire.CoordinatorLoadInProgress, prepare: commitAll, fails: map[string]wire.Code{"billing": wire.CoordinatorLoadInProgress}},
 		{key: wire.DeleteGroups, rule: oneGroup, code: wire.NonEmptyGroup, prepare: commitAll, fails: map[string]wire.Code{"billing": wire.NonEmptyGroup}, effect: groupsExist},
 		{key: wire.ConsumerGroupDescribe, rule: oneGroup, code: wire.NotCoordinator, prepare: commitAll, fails: map[string]wire.Code{"billing": wire.NotCoordinator}},
@@ -247,7 +252,9 @@ func partialCases() []*partialCase {
 
 		// Transactions. A request adds all of a transaction's partitions or none.
 		{key: wire.AddPartitionsToTxn, to: 3, rule: onePartition, code: wire.TopicAuthorizationFailed, prepare: initProducer, fill: addToTransactions, effect: inTransaction,
-			fails: map[string]wire.Code{"orders/0": wire.OperationNotAttempted, "orders/1": wire.TopicAuthorizationFailed, "refunds/0": wire.OperationNotAttempted, "refunds/1": wire.OperationNotAttempted}},
+			fails: map[string]wire.Code{"orders/0": wire.TopicAuthorizationFailed, "orders/1": wire.TopicAuthorizationFailed, "refunds/0": wire.OperationNotAttempted, "refunds/1": wire.OperationNotAttempted}},
+		{what: "the partition's error", key: wire.AddPartitionsToTxn, to: 3, rule: onePartition, code: wire.UnknownTopicOrPartition, prepare: initProducer, fill: addToTransactions, effect: inTransaction,
+			fails: map[string]wire.Code{"orders/0": wire.OperationNotAttempted, "orders/1": wire.UnknownTopicOrPartition, "refunds/0": wire.OperationNotAttempted, "refunds/1": wire.OperationNotAttempted}},
 		{what: "the transaction's error", key: wire.AddPartitionsToTxn, to: 3, rule: onePartition, code: wire.ConcurrentTransactions, prepare: initProducer, fill: addToTransactions, effect: inTransaction,
 			fails: map[string]wire.Code{"orders/0": wire.ConcurrentTransactions, "orders/1": wire.ConcurrentTransactions, "refunds/0": wire.ConcurrentTransactions, "refunds/1": wire.ConcurrentTransactions}},
 		{what: "in one of two transactions", key: wire.AddPartitionsToTxn, from: 4, rule: faultTarget{Topic: "refunds", Partition: 1}, code: wire.UnknownTopicOrPartition, prepare: initProducer,

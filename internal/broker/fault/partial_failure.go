@@ -18,6 +18,8 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
 	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
 		return false
+	case !rule.Forced && protocol.FailsAllEntries(r.Body, *rule.Action.Fail):
+		return false
 	case hasSession(r.Key), rule.Topic != "", rule.Partition >= 0:
 		return true
 	}
@@ -89,6 +91,7 @@ func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 		}
 		return wire.None
 	}
+	named = in.withTopicErrors(req, rules, named)
 	siblingError := map[int]wire.Code{} // the error for a failed entry's siblings, by parent
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
 		if code := named(e); code != wire.None && siblingError[e.Parent] == wire.None {

@@ -33,6 +33,9 @@ type Rule struct {
 	Broker    *int32   // nil for any
 	// Choose, if set, makes Fail act on only one of the partitions that it selects in a request.
 	Choose func(partitions []int32) int32
+	// Forced exempts Fail from protocol.FailsAllEntries and protocol.FailsTopic. Package kfake relies
+	// on that, because its faults fail only what they select.
+	Forced bool
 	// Times is the number of matching requests that the rule acts on, or 0 for all. After is the
 	// number that it skips first.
 	Times, After int
