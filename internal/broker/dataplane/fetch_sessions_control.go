@@ -3,7 +3,10 @@ package dataplane
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // This file lets a test inspect and evict the fetch sessions of all brokers.
@@ -42,25 +45,58 @@ func (h *Handler) EvictBrokerSessions(broker int32, why string) { h.cache(broker
 
 // SessionHas reports whether a broker's fetch session contains a partition. An empty topic or a
 // negative partition matches any.
-func (h *Handler) SessionHas(broker, session int32, topic string, partition int32) bool {
+func (h *Handler) SessionHas(broker, session int32, topic string, partition int32) (found bool) {
+	h.inspectSession(broker, session, func(s *fetchsession.Session) {
+		found = slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
+			return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
+		})
+	})
+	return found
+}
+
+// SessionPartitions returns the partitions that an incremental fetch keeps in its session. isValid is
+// false if the session would reject the request.
+func (h *Handler) SessionPartitions(broker int32, req *kmsg.FetchRequest) (kept []protocol.Resource, isValid bool) {
+	byID := req.Version >= 13
+	resourceOf := func(p *fetchsession.Partition) protocol.Resource {
+		if byID {
+			return protocol.Resource{OfTopic: true, ID: p.TopicID, OfPartition: true, Partition: p.Partition}
+		}
+		return protocol.Resource{OfTopic: true, Topic: p.Topic, OfPartition: true, Partition: p.Partition}
+	}
+	isForgotten := map[protocol.Resource]bool{}
+	for _, p := range forgotten(req) {
+		isForgotten[resourceOf(&p)] = true
+	}
+	h.inspectSession(broker, req.SessionID, func(s *fetchsession.Session) {
+		isValid = s.Epoch() == req.SessionEpoch && s.ByTopicID() == byID
+		for _, m := range s.Members() {
+			if e := resourceOf(&m.Partition); !isForgotten[e] {
+				kept = append(kept, e)
+			}
+		}
+	})
+	return kept, isValid
+}
+
+// inspectSession calls fn with a locked session, if it exists.
+func (h *Handler) inspectSession(broker, session int32, fn func(*fetchsession.Session)) {
 	n := h.cache(broker)
 	if n == nil {
-		return false
+		return
 	}
 	sh := n.shardOf(session)
 	if sh == nil {
-		return false
+		return
 	}
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	s := sh.cache.Session(session)
 	if s == nil {
-		return false
+		return
 	}
 	o := s.Holder.(*openSession)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
-		return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
-	})
+	fn(s)
 }

@@ -29,19 +29,19 @@ func (in *Injector) ErrorResponse(r *transport.Request, code wire.Code) protocol
 func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (protocol.Response, error) {
 	list := concurrent.Load(&in.rules.list)
 	if list == nil {
-		return in.serve(r, fn)
+		return in.serve(r, nil, fn)
 	}
 	w := &ruleRun{
-		in: in, r: r, call: in.callOf(r),
-		fn: func(r *transport.Request) (protocol.Response, error) { return in.serve(r, fn) }, serving: true, left: r.Body,
+		in: in, r: r, call: in.callOf(r), outcome: &outcome{in: in, r: r}, serving: true, left: r.Body,
 		// A test may end the delays as soon as a rule has counted this request.
 		delays: concurrent.Load(&in.delays.current).ctx,
 	}
+	w.fn = func(r *transport.Request) (protocol.Response, error) { return in.serve(r, w.outcome, fn) }
 	for _, rule := range *list {
 		if w.left == nil {
 			break
 		}
-		if alreadyFailedWithinTopic(w.partial, rule, r.Body) || !rule.matches(in, w.call, w.left) {
+		if alreadyFailedWithinTopic(w.partial, rule, r.Body) || !w.admit(rule) {
 			continue
 		}
 		if err := w.applyBefore(rule); err != nil {
@@ -67,8 +67,34 @@ type ruleRun struct {
 	left    kmsg.Request      // the part that no rule has failed yet, or nil
 	partial []*Rule           // the rules that fail a part of the request
 	after   []*Rule           // the rules that act on the response
+	outcome *outcome
 
 	swallowed bool // a hook has consumed the request without a response
+}
+
+// admit reports whether a rule applies to the request, and counts it unless it has a Handle hook.
+func (w *ruleRun) admit(rule *Rule) bool {
+	if !rule.selects(w.in, w.call, w.left) {
+		return false
+	}
+	o := w.outcome
+	c := o.claimOf(rule)
+	// When may keep its own count, as in package kfake, so it must not see partitions that have failed.
+	if c != nil && len(o.claims) > 0 && !rule.isSkipping() && o.failsNothingNew(c) {
+		o.noteHidden(rule)
+		return false
+	}
+	if (rule.When != nil && !w.in.callWhen(rule, w.call)) || !rule.noteMatch() {
+		return false
+	}
+	switch {
+	case c == nil:
+		return w.in.count(rule, w.call.Client)
+	case o.mustWait(c):
+		o.noteHidden(rule)
+		return false
+	}
+	return rule.Action.Handle != nil || o.add(c)
 }
 
 // applyBefore applies a rule before the request is handled.
@@ -110,7 +136,6 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		return a.Hold.wait(r, transport.KeepRequest)
 	case a.HoldReply != nil, a.LoseReply, a.Observe != nil, a.Rewrite != nil:
 		w.after = append(w.after, rule)
-		r.ResponseLost = r.ResponseLost || a.LoseReply
 	}
 	return nil
 }
@@ -141,6 +166,7 @@ func (w *ruleRun) applyAfter(result protocol.Response) (protocol.Response, error
 	for _, rule := range w.after {
 		a := &rule.Action
 		switch {
+		case w.outcome.hides(rule):
 		case a.Fail != nil:
 			w.r.ExplainFault(*a.Fail, rule.Name)
 			var err error

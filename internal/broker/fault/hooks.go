@@ -70,10 +70,13 @@ func (w *ruleRun) offer(rule *Rule) {
 	if !w.in.runHook(rule, call, "Handle", func() { resp, handled = rule.Action.Handle(call) }) || !handled {
 		return
 	}
-	if resp != nil && !w.usable(rule, resp) || !rule.countHandled() {
+	c := &claim{rule: rule, effect: responds}
+	if resp == nil {
+		c.effect = closes
+	}
+	if (resp != nil && !w.usable(rule, resp)) || !w.outcome.add(c) {
 		return
 	}
-	w.in.Loop.Notify() // the count has changed
 	if resp == nil {
 		w.in.noteRule(rule, w.r, "swallowed by the test")
 		w.swallowed, w.left = true, nil
@@ -81,17 +84,6 @@ func (w *ruleRun) offer(rule *Rule) {
 	}
 	w.in.noteRule(rule, w.r, "handled by the test")
 	w.respond(withIDs(w.call.names, resp))
-}
-
-// countHandled returns false if concurrent requests used up the rule while its hook ran.
-func (r *Rule) countHandled() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.Times > 0 && r.acted >= r.Times {
-		return false
-	}
-	r.acted++
-	return true
 }
 
 // rewrite returns the response as a Rewrite hook leaves it, or the original if the hook fails.

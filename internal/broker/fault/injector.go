@@ -34,11 +34,13 @@ type MemberTracker interface {
 // SessionIndex finds the partitions of a fetch session, which an incremental Fetch does not list.
 type SessionIndex interface {
 	SessionHas(broker, session int32, topic string, partition int32) bool
+	SessionPartitions(broker int32, req *kmsg.FetchRequest) (kept []protocol.Resource, isValid bool)
 }
 
 // ShareSessionIndex is SessionIndex for share sessions.
 type ShareSessionIndex interface {
 	SessionHas(broker int32, req *kmsg.ShareFetchRequest, topic string, partition int32) bool
+	SessionPartitions(broker int32, req *kmsg.ShareFetchRequest) (kept []protocol.Resource, isValid bool)
 }
 
 // MemberDriver runs the group members that have no connection.

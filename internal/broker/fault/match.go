@@ -3,7 +3,9 @@ package fault
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // This file matches a rule's Topic, Partition and Group against the resources of a request.
@@ -42,10 +44,43 @@ func (in *Injector) matchesResource(rule *Rule, e *protocol.Resource) bool {
 
 // hasPartition reports whether an entry's topic exists and has the given partition.
 func (in *Injector) hasPartition(e *protocol.Resource, partition int32) bool {
-	m := in.Meta.Load()
-	t := m.Topic(e.Topic)
+	return in.topicOf(e).Partition(partition) != nil
+}
+
+// topicOf returns an entry's topic, or nil.
+func (in *Injector) topicOf(e *protocol.Resource) *metadata.Topic {
 	if e.ID != ([16]byte{}) {
-		t = m.TopicByID(e.ID)
+		return in.Meta.Load().TopicByID(e.ID)
 	}
-	return t.Partition(partition) != nil
+	return in.Meta.Load().Topic(e.Topic)
+}
+
+// entriesOf returns the entries that can have their own result in the response to a request. The first
+// inSession of them are those of its session, which the request may list too.
+func (in *Injector) entriesOf(r *transport.Request) (entries []protocol.Resource, inSession int) {
+	if incremental(r.Body) {
+		var isValid bool
+		switch req := r.Body.(type) {
+		case *kmsg.FetchRequest:
+			entries, isValid = in.Data.SessionPartitions(r.NodeID, req)
+		case *kmsg.ShareFetchRequest:
+			entries, isValid = in.Shares.SessionPartitions(r.NodeID, req)
+		}
+		if !isValid { // the response has only the session's error
+			return nil, 0
+		}
+	}
+	inSession = len(entries)
+	protocol.Filter(r.Body, false, func(e *protocol.Resource) bool {
+		topic := in.topicOf(e)
+		if topic == nil || !listsOnlyTopics(r.Body) {
+			entries = append(entries, *e)
+			return false
+		}
+		for i := range topic.Partitions {
+			entries = append(entries, protocol.Resource{OfTopic: true, Topic: e.Topic, ID: e.ID, OfPartition: true, Partition: int32(i)})
+		}
+		return false
+	})
+	return entries, inSession
 }

@@ -48,9 +48,11 @@ func (in *Injector) narrow(rule *Rule, req kmsg.Request) *Rule {
 // failsWithinTopic reports whether a Fail rule fails one partition in the response to a request
 // that lists only topics. Kafka reports such errors per partition.
 func failsWithinTopic(rule *Rule, req kmsg.Request) bool {
-	if rule.Partition < 0 || rule.Action.Fail == nil || !protocol.AboutLeader(*rule.Action.Fail) {
-		return false
-	}
+	return rule.Partition >= 0 && rule.Action.Fail != nil && protocol.AboutLeader(*rule.Action.Fail) && listsOnlyTopics(req)
+}
+
+// listsOnlyTopics reports whether the response has results for partitions that the request does not list.
+func listsOnlyTopics(req kmsg.Request) bool {
 	switch req.(type) {
 	case *kmsg.MetadataRequest, *kmsg.DescribeTopicPartitionsRequest:
 		return true

@@ -60,6 +60,12 @@ func (in *Injector) WhyIdle(r *Rule) string {
 
 func (in *Injector) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
+	if r.hiddenBy != "" {
+		return text + ": the client got the outcome of " + r.hiddenBy + " instead"
+	}
+	if r.matched > r.After && r.Action.Handle == nil {
+		return text + ": the fetches that it selected had none of its partitions to fail"
+	}
 	if r.matched > r.After {
 		return text + ": its function passed every request on; add Optional() if that is intended"
 	}

@@ -21,7 +21,8 @@ import (
 // rules. Only pauses are separate. Before a request is handled, its rules are applied in the order
 // in which they were added. A rule that ends the request (Drop, Reply, or a Fail that leaves
 // nothing) skips the later rules. The earlier rules that act on the response (LoseReply, HoldReply,
-// Observe) run once it exists, in the same order.
+// Observe) run once it exists, in the same order. outcome.go decides between rules whose outcomes
+// exclude each other.
 
 // Rule is a matcher with an action. Its exported fields must not change after AddRule.
 type Rule struct {
@@ -50,11 +51,12 @@ type Rule struct {
 
 	Action Action
 
-	number  uint64 // in order of AddRule, from 1
-	mu      sync.Mutex
-	matched int // matching requests, including those that After skipped
-	acted   int
-	removed bool
+	number   uint64 // in order of AddRule, from 1
+	mu       sync.Mutex
+	matched  int // matching requests, including those that After skipped
+	acted    int
+	removed  bool
+	hiddenBy string // the name of the rule that last decided a request in its place
 
 	live    atomic.Bool // added and not yet removed
 	endless retryCounter
@@ -159,23 +161,9 @@ func (rs *rules) all() []*Rule {
 	return nil
 }
 
-// Acted returns the number of requests on which the rule has acted.
-func (r *Rule) Acted() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.acted
-}
-
-// spent reports whether the rule has been removed or has reached its limit.
-func (r *Rule) spent() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.removed || r.Times > 0 && r.acted >= r.Times
-}
-
-// matches reports whether the rule acts on this request, and counts it if so. A Fail rule acts only
-// if earlier rules have left some of the resources that it selects.
-func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
+// selects reports whether a request meets the rule's conditions, apart from When and After. A Fail rule
+// selects it only if earlier rules have left some of the rule's resources.
+func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
 	if r.Key != protocol.AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != nil && *r.Broker != call.Broker {
 		return false
 	}
@@ -195,53 +183,6 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	if r.spent() || r.Scope != nil && !in.inScope(r.Scope, call) {
 		return false
 	}
-	if r.When != nil && !in.callWhen(r, call) {
-		return false
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.removed || r.Times > 0 && r.acted >= r.Times {
-		return false
-	}
-	r.matched++
-	if r.matched <= r.After {
-		return false
-	}
-	if r.Action.Handle != nil {
-		return true // counted only if the hook responds
-	}
-	r.acted++
-	in.Loop.Notify() // a test may wait for the count
-	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
-		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; %s bounds it", endlessTries, in.Audience.Pick("Times(n)", "times=N")),
-			"rule", r.Name, location(r), "client", call.Client)
-	}
-	return true
-}
-
-// retryCounter detects a client that a rule keeps failing forever.
-type retryCounter struct {
-	acts  map[string]int // by client; limited to endlessClients, because clients choose their IDs
-	noted bool
-}
-
-const (
-	endlessTries   = 1000 // more retries than any transient fault needs
-	endlessClients = 64
-)
-
-// add counts one action on a client. It returns true, once per rule, when a warning is due.
-func (e *retryCounter) add(client string) bool {
-	if n, known := e.acts[client]; e.noted || !known && len(e.acts) >= endlessClients {
-		return false
-	} else if n+1 < endlessTries {
-		if e.acts == nil {
-			e.acts = map[string]int{}
-		}
-		e.acts[client] = n + 1
-		return false
-	}
-	e.acts, e.noted = nil, true
 	return true
 }
 

@@ -1,6 +1,8 @@
 package fault
 
 import (
+	"cmp"
+
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -11,14 +13,15 @@ import (
 
 // waitingFetch is the state of a connection's current fetch.
 type waitingFetch struct {
-	in    *Injector
-	r     *transport.Request
-	known uint64  // the number of the latest rule when the fetch was passed to its handler
-	rules []*Rule // the later ones that act on it
+	in      *Injector
+	r       *transport.Request
+	known   uint64   // the number of the latest rule when the fetch was passed to its handler
+	outcome *outcome // nil if there were no rules
+	late    *ruleRun // applies the later rules; nil if there are none
 }
 
 // serve passes a request to its handler, and applies the rules that were added while a fetch waited.
-func (in *Injector) serve(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+func (in *Injector) serve(r *transport.Request, o *outcome, next transport.Handler) (protocol.Response, error) {
 	if err := r.DropIfStopping(); err != nil {
 		return nil, err
 	}
@@ -26,17 +29,17 @@ func (in *Injector) serve(r *transport.Request, next transport.Handler) (protoco
 		return next(r)
 	}
 	f := transport.Slot[waitingFetch](r.Session)
-	*f = waitingFetch{in: in, r: r, known: in.rules.latest.Load()}
+	*f = waitingFetch{in: in, r: r, known: in.rules.latest.Load(), outcome: o}
 	defer func() { *f = waitingFetch{} }()
 	r.Wait = f
 	resp, err := next(r)
 	if r.Key == wire.ShareFetch && err == nil { // its records are acquired, whatever happens to the response
 		f.Ended()
 	}
-	if err != nil || len(f.rules) == 0 {
+	if err != nil || f.late == nil {
 		return resp, err
 	}
-	return (&ruleRun{in: in, r: r, after: f.rules}).applyAfter(resp)
+	return f.late.applyAfter(resp)
 }
 
 // Ended implements transport.WaitObserver.
@@ -44,12 +47,14 @@ func (f *waitingFetch) Ended() {
 	if f.in.rules.latest.Load() == f.known || f.r.ResponseLost {
 		return
 	}
-	call := f.in.callOf(f.r)
+	if f.late == nil {
+		o := cmp.Or(f.outcome, &outcome{in: f.in, r: f.r})
+		f.late = &ruleRun{in: f.in, r: f.r, call: f.in.callOf(f.r), left: f.r.Body, outcome: o}
+	}
 	for _, rule := range f.in.rules.all() {
 		actsOnResponse := rule.Action.HoldReply != nil || rule.Action.LoseReply
-		if rule.number > f.known && actsOnResponse && rule.matches(f.in, call, f.r.Body) {
-			f.rules = append(f.rules, rule)
-			f.r.ResponseLost = f.r.ResponseLost || rule.Action.LoseReply
+		if rule.number > f.known && actsOnResponse && f.late.admit(rule) {
+			f.late.after = append(f.late.after, rule)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/fetchcap"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -250,4 +251,28 @@ func (m *Manager) SessionHas(broker int32, req *kmsg.ShareFetchRequest, topic st
 		}
 	}
 	return false
+}
+
+// SessionPartitions returns the partitions that an incremental fetch keeps in its session. isValid is
+// false if the session would reject the request.
+func (m *Manager) SessionPartitions(broker int32, req *kmsg.ShareFetchRequest) (kept []protocol.Resource, isValid bool) {
+	key, _ := keyOf(broker, req.GroupID, req.MemberID)
+	s := m.lookup(key)
+	if s == nil {
+		return nil, false
+	}
+	isForgotten := map[partitionKey]bool{}
+	for _, topic := range req.ForgottenTopicsData {
+		for _, index := range topic.Partitions {
+			isForgotten[partitionKey{topic.TopicID, index}] = true
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for k := range s.targets {
+		if !isForgotten[k] {
+			kept = append(kept, protocol.Resource{OfTopic: true, ID: k.topicID, OfPartition: true, Partition: k.index})
+		}
+	}
+	return kept, !s.closed && s.epoch == req.ShareSessionEpoch
 }
