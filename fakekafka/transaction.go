@@ -81,13 +81,19 @@ func (x *TransactionHandle) Abort() error {
 
 // Fence acts as if another producer had started with the same ID. Any open transaction is aborted,
 // and the current producer cannot recover.
+//
+// If a partition cannot take its marker, for example because it has no leader, the transaction stays
+// in its Prepare state. Fence then returns nil, and completes when the last marker is written. Until
+// then the coordinator responds with CONCURRENT_TRANSACTIONS. A [DataDir] does not store the waiting
+// call.
 func (x *TransactionHandle) Fence() error {
 	x.k.helper.Helper()
 	return x.k.reportError(fmt.Sprintf("Fence of transaction %q", x.id), x.k.embedded().Txns.Fence(x.id))
 }
 
 // Expire acts as if transactional.id.expiration.ms had passed. Any open transaction is aborted, and
-// the coordinator forgets the ID, so the producer gets INVALID_PRODUCER_ID_MAPPING.
+// the coordinator forgets the ID, so the producer gets INVALID_PRODUCER_ID_MAPPING. Like
+// [TransactionHandle.Fence], it completes later if a partition cannot take its marker.
 func (x *TransactionHandle) Expire() error {
 	x.k.helper.Helper()
 	return x.k.reportError(fmt.Sprintf("Expire of transaction %q", x.id), x.k.embedded().Txns.Expire(x.id))

@@ -60,7 +60,10 @@ type Observer interface {
 // store changes.
 func New(d Deps, o Options) (*Groups, *Transactions) {
 	co := newCoordinator(d, o)
-	tc := &Transactions{Deps: d, groups: co, shards: map[int32]*txnShard{}, producers: map[string]producer{}, aged: map[string]aging{}}
+	tc := &Transactions{
+		Deps: d, groups: co, shards: map[int32]*txnShard{},
+		producers: map[string]producer{}, aged: map[string]aging{}, deferred: map[string][]txnControl{},
+	}
 	tc.nextProducerID.Store(-1)
 	co.txns = tc
 	// Groups come first, because a transaction's markers complete their pending offsets.

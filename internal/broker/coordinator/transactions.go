@@ -26,9 +26,10 @@ type Transactions struct {
 	groups         *Groups
 	nextProducerID atomic.Int64 // the last one allocated; safe for concurrent use
 	shards         map[int32]*txnShard
-	producers      map[string]producer // by transactional ID
-	aged           map[string]aging    // by transactional ID
-	skipEnd        time.Time           // the latest target of FastForward
+	producers      map[string]producer     // by transactional ID
+	aged           map[string]aging        // by transactional ID
+	deferred       map[string][]txnControl // by transactional ID; they wait for its markers
+	skipEnd        time.Time               // the latest target of FastForward
 }
 
 // producer is the client whose request for a transactional ID the coordinator has accepted last.
@@ -87,6 +88,7 @@ func (tc *Transactions) metadataChanged(now time.Time) {
 			delete(tc.shards, index)
 			clear(tc.producers)
 			clear(tc.aged)
+			clear(tc.deferred)
 		}
 	}
 	if t != nil {
@@ -201,6 +203,7 @@ func (tc *Transactions) writeMarkers(now time.Time, sh *txnShard, m transactions
 	if rejected {
 		tc.apply(now, sh, sh.MarkersRefused(m.TransactionalID))
 	}
+	tc.applyDeferred(now, sh, m.TransactionalID)
 }
 
 // appendMarker writes a marker to a partition. In __consumer_offsets, it also commits or discards
@@ -278,7 +281,7 @@ func (tc *Transactions) OpenTransactions(scope string) (lines []string) {
 					in = append(in, "…")
 				}
 			}
-			if len(d.Partitions) == 0 || d.State != transactions.Ongoing && d.State != transactions.PrepareCommit && d.State != transactions.PrepareAbort {
+			if len(d.Partitions) == 0 || (d.State != transactions.Ongoing && !isEnding(d)) {
 				continue
 			}
 			if inOtherScope && len(in) == 0 {
