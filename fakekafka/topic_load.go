@@ -171,15 +171,5 @@ func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 // commit appends the staged records.
 func (l *loader) commit() error {
 	l.t.advanceRoundRobin(l.roundRobinOffset, l.partitions)
-	for _, p := range sorted.Keys(l.batches) {
-		if _, err := l.t.k.embeddedNow().Meta.AppendBatches(l.t.name, p, l.batches[p]); err != nil {
-			return err
-		}
-	}
-	for _, p := range sorted.Keys(l.records) {
-		if _, err := l.t.k.core.Backend.ProduceTo(l.t.name, p, l.records[p]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return l.t.write(l.batches, l.records)
 }

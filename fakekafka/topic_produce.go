@@ -1,10 +1,12 @@
 package fakekafka
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -13,6 +15,9 @@ import (
 
 // Produce validates and appends records in order, without a client. They can be fetched when it
 // returns. The records of consecutive calls can share a poll.
+//
+// If a record is invalid, none is appended. Some can remain after an error only on a real cluster, if
+// a write to the [DataDir] fails, or if the topic changes during the call. The error then says so.
 func (t *TopicHandle) Produce(records ...Record) error {
 	t.k.helper.Helper()
 	t.k.hint(ignoredPartitionHint(records))
@@ -49,15 +54,25 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 	return records, nil
 }
 
-func (t *TopicHandle) produce(records []Record) error {
+func (t *TopicHandle) produce(records []Record) (err error) {
 	n, err := t.k.core.Backend.Partitions(t.name)
 	if err != nil {
 		return err
 	}
+	var turns int32 // taken from the round robin
+	defer func() {
+		if err != nil && turns > 0 {
+			t.advanceRoundRobin(-turns, n)
+		}
+	}()
 	byPartition := make(map[int32][]partitionlog.Record)
 	now := t.k.Now()
 	for _, r := range records {
-		p := t.partitionFor(r, n)
+		p, isPlaced := t.partitionFor(r, n)
+		if !isPlaced {
+			p = t.advanceRoundRobin(1, n)
+			turns = (turns + 1) % n
+		}
 		if p < 0 || p >= n {
 			if err := t.k.core.Backend.CheckPartition(t.name, p); err != nil {
 				return err
@@ -65,12 +80,40 @@ func (t *TopicHandle) produce(records []Record) error {
 		}
 		byPartition[p] = append(byPartition[p], r.logRecord(now))
 	}
+	// A real cluster has no dry run, and ProduceTo itself validates all records of one partition.
+	if t.k.IsReal() || len(byPartition) == 1 {
+		return t.write(nil, byPartition)
+	}
+	batches := make(map[int32][][]byte, len(byPartition))
 	for _, p := range sorted.Keys(byPartition) {
-		if _, err := t.k.core.Backend.ProduceTo(t.name, p, byPartition[p]); err != nil {
+		if batches[p], err = t.k.embeddedNow().Meta.PrepareBatches(t.name, p, byPartition[p]); err != nil {
 			return err
 		}
 	}
+	return t.write(batches, nil)
+}
+
+// write appends prepared batches and records, each in order of partition.
+func (t *TopicHandle) write(batches map[int32][][]byte, records map[int32][]partitionlog.Record) error {
+	for i, p := range sorted.Keys(batches) {
+		if _, err := t.k.embeddedNow().Meta.AppendBatches(t.name, p, batches[p]); err != nil {
+			return writeError(err, i > 0)
+		}
+	}
+	for i, p := range sorted.Keys(records) {
+		if _, err := t.k.core.Backend.ProduceTo(t.name, p, records[p]); err != nil {
+			mayBeSplit := t.k.IsReal() && len(records[p]) > 1
+			return writeError(err, i > 0 || mayBeSplit)
+		}
+	}
 	return nil
+}
+
+func writeError(err error, isPartial bool) error {
+	if !isPartial || errors.Is(err, metadata.ErrPartialWrite) {
+		return err
+	}
+	return fmt.Errorf("%w; %w", err, metadata.ErrPartialWrite)
 }
 
 // logRecord converts a record to produce. One without a timestamp gets now.
@@ -89,18 +132,16 @@ func (r Record) logHeaders() (headers []partitionlog.Header) {
 	return headers
 }
 
-func (t *TopicHandle) partitionFor(r Record, partitions int32) int32 {
+// partitionFor returns the partition that a record names, or that its key selects.
+func (t *TopicHandle) partitionFor(r Record, partitions int32) (partition int32, ok bool) {
 	if r.hasPartition {
-		return r.Partition
+		return r.Partition, true
 	}
-	if p, ok := t.k.core.Options.Placement.Partition(r.Key, partitions); ok {
-		return p
-	}
-	return t.advanceRoundRobin(1, partitions)
+	return t.k.core.Options.Placement.Partition(r.Key, partitions)
 }
 
 // advanceRoundRobin returns the partition for the next record without a key, and advances the round
-// robin by n records.
+// robin by n records. A negative n moves it back by at most one round.
 func (t *TopicHandle) advanceRoundRobin(n, partitions int32) int32 {
 	m := &t.k.topics
 	m.mu.Lock()
@@ -109,6 +150,9 @@ func (t *TopicHandle) advanceRoundRobin(n, partitions int32) int32 {
 		m.next = map[string]int32{}
 	}
 	p := m.next[t.name] % partitions
+	if p+n < 0 {
+		n += partitions
+	}
 	m.next[t.name] = p + n
 	return p
 }

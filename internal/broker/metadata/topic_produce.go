@@ -1,6 +1,7 @@
 package metadata
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 
@@ -9,6 +10,9 @@ import (
 )
 
 const batchHeaderBytes = 61
+
+// ErrPartialWrite is part of the error of a write that has failed after its first batch.
+var ErrPartialWrite = errors.New("some of the records may have been written")
 
 // ProduceTo appends records to a partition and returns the offset of the first. Like a producer,
 // it splits them into batches that the topic accepts. If a record is invalid, none is appended.
@@ -104,10 +108,12 @@ func (st *Store) AppendBatches(name string, index int32, batches [][]byte) (firs
 	now := st.Clock.RecordTime().UnixMilli()
 	for i, batch := range batches {
 		res, e := p.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch})
-		if e != nil {
+		switch {
+		case e != nil && i > 0:
+			return 0, fmt.Errorf("%w; %w", rejectedRecords(name, index, e), ErrPartialWrite)
+		case e != nil:
 			return 0, rejectedRecords(name, index, e)
-		}
-		if i == 0 {
+		case i == 0:
 			first = res.BaseOffset
 		}
 	}
