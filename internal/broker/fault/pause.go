@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,15 +81,22 @@ func (ps *pauses) names(scope string) (all []string) {
 	return all
 }
 
-// add adds a pause. If an equivalent one exists, it returns that one instead.
-func (ps *pauses) add(p *pause) (already *pause) {
+// duplicates reports whether two pauses apply to the same client at the same brokers.
+func (p *pause) duplicates(o *pause) bool {
+	return o.client == p.client && o.isolation == p.isolation && o.broker == p.broker
+}
+
+// add adds pauses. If one duplicates an existing pause, it adds none and returns the existing one.
+func (ps *pauses) add(added ...*pause) (already *pause) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if at := slices.IndexFunc(ps.list, func(o *pause) bool { return o.client == p.client && o.isolation == p.isolation && o.broker == p.broker }); at >= 0 {
-		return ps.list[at]
+	for _, p := range added {
+		if at := slices.IndexFunc(ps.list, p.duplicates); at >= 0 {
+			return ps.list[at]
+		}
 	}
-	ps.list = append(ps.list, p)
-	ps.count.Add(1)
+	ps.list = append(ps.list, added...)
+	ps.count.Add(int32(len(added)))
 	return nil
 }
 
@@ -117,25 +123,45 @@ func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) e
 		// Clients finish what needs no time, so that a pause in a bubble begins between requests.
 		bubble.Settle()
 	}
-	return in.stopClient(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
-		fmt.Sprintf("client %q is already paused", client))
+	return in.stopClients(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))})
 }
 
-func (in *Injector) stopClient(p *pause, duplicateText string) error {
-	p.lastConn = in.Servers.LastConnID()
-	if already := in.pauses.add(p); already != nil {
-		if already.asked.group != p.asked.group {
-			duplicateText += fmt.Sprintf(", as a member of group %q: a pause stops all clients of a client.id, whatever their group", display.Bounded(already.asked.group))
-		}
-		return errors.New(duplicateText)
+// stopClients begins all of the pauses or none. They differ only in their clients.
+func (in *Injector) stopClients(added ...*pause) error {
+	for _, p := range added {
+		p.lastConn = in.Servers.LastConnID()
+	}
+	if already := in.pauses.add(added...); already != nil {
+		return already.duplicateError(added[0].asked.group)
 	}
 	ok := in.Loop.Do(func() {
-		in.Journal.Record(journal.EventPaused, p.client, p.gate.Name)
+		for _, p := range added {
+			in.Journal.Record(journal.EventPaused, p.client, p.gate.Name)
+		}
 	})
 	if !ok {
 		return eventloop.ErrClosed
 	}
 	return nil
+}
+
+// duplicateError returns the error for a call that repeats the pause, for a member of group or for none.
+func (p *pause) duplicateError(group string) error {
+	switch {
+	case p.isolation:
+		return fmt.Errorf("broker %d is isolated from %s already", p.broker, isolatedText(p.client))
+	case p.asked.group != group:
+		return fmt.Errorf("client %q is already paused, as a member of group %q: a pause stops all clients of a client.id, whatever their group",
+			p.client, display.Bounded(p.asked.group))
+	}
+	return fmt.Errorf("client %q is already paused", p.client)
+}
+
+func isolatedText(client string) string {
+	if client == "" {
+		return "all clients"
+	}
+	return "client " + client
 }
 
 // Resume ends a client's pause. It also ends the pauses that the test started under the same member
@@ -219,17 +245,15 @@ func (in *Injector) Isolate(scope string, broker int32, clients ...string) error
 	if len(clients) == 0 {
 		clients = []string{""}
 	}
+	var added []*pause
 	for _, client := range clients {
-		who := "client " + client
-		if client == "" {
-			who = "all clients"
-		}
-		p := &pause{client: client, scope: scope, isolation: true, broker: broker, gate: in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, who))}
-		if err := in.stopClient(p, fmt.Sprintf("broker %d is isolated from %s already", broker, who)); err != nil {
-			return err
+		gate := in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, isolatedText(client)))
+		p := &pause{client: client, scope: scope, isolation: true, broker: broker, gate: gate}
+		if !slices.ContainsFunc(added, p.duplicates) {
+			added = append(added, p)
 		}
 	}
-	return nil
+	return in.stopClients(added...)
 }
 
 // Heal ends the isolations of a broker that a scope has made, or all of them if scope is empty.
