@@ -54,8 +54,10 @@ func (c *Cluster) RemoveBroker(id int32) error {
 	}
 	var shutdown *transport.Shutdown
 	if !c.Loop.Do(func() {
-		shutdown = c.beginShutdown(n)
-		if err = c.Meta.RemoveBroker(id); err == nil {
+		var remove func()
+		if remove, err = c.Meta.PlanRemoval(id); err == nil {
+			shutdown = c.beginShutdown(n)
+			remove()
 			shutdown.StopServing()
 			n.Unlist()
 		}

@@ -18,13 +18,13 @@ func (st *Store) RegisterBroker(id int32, configs map[string]string) {
 	st.RefreshConfigs()
 }
 
-// RemoveBroker moves a broker's replicas to other brokers and unregisters it. If it returns an
-// error, nothing has changed. It runs on the loop.
-func (st *Store) RemoveBroker(id int32) error {
+// PlanRemoval returns a function that moves a broker's replicas to other brokers and unregisters it.
+// Both run in the same turn of the loop.
+func (st *Store) PlanRemoval(id int32) (remove func(), err error) {
 	m := st.Load()
 	others := Without(m.AliveIDs(), []int32{id})
 	if len(others) == 0 {
-		return errors.New("no other broker is running")
+		return nil, errors.New("no other broker is running")
 	}
 	var hosted []*Partition
 	load := map[int32]int{} // replicas by broker
@@ -43,9 +43,14 @@ func (st *Store) RemoveBroker(id int32) error {
 	for i, p := range hosted {
 		planned[i] = *p.State.Load()
 		if err := planned[i].evacuate(id, others, load); err != nil {
-			return fmt.Errorf("cannot move %s-%d: %w", p.Topic, p.Index, err)
+			return nil, fmt.Errorf("cannot move %s-%d: %w", p.Topic, p.Index, err)
 		}
 	}
+	return func() { st.removeBroker(id, hosted, planned) }, nil
+}
+
+// removeBroker unregisters a broker, and gives each partition that it hosts its planned state.
+func (st *Store) removeBroker(id int32, hosted []*Partition, planned []PartitionState) {
 	st.Change(func(m *Snapshot) {
 		m.Brokers = slices.DeleteFunc(slices.Clone(m.Brokers), func(b *Broker) bool { return b.ID == id })
 		for i, p := range hosted {
@@ -55,7 +60,6 @@ func (st *Store) RemoveBroker(id int32) error {
 		}
 	})
 	st.Journal.Record(journal.EventBrokerRemoved, "", fmt.Sprintf("broker %d; partitions reassigned: %d", id, len(hosted)))
-	return nil
 }
 
 // evacuate moves a replica to the least loaded of the other brokers, or drops it if they all have one.
