@@ -95,16 +95,16 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	group = k.Name(group)
 	specs := make([]scripted.Spec, len(members))
 	for i, m := range members {
-		s, err := m.spec(int(k.joined.Add(1)))
+		s, err := m.spec()
 		if err != nil {
 			_ = k.reportError(fmt.Sprintf("Join of group %s", group), err)
 			return nil
 		}
 		s.Topics, s.Regex = k.scopedNames(s.Topics), k.scopedRegex(s.Regex)
-		if m.ClientID == "" {
-			s.Client = k.Name(s.Client)
-		}
 		specs[i] = s
+	}
+	for i := range specs { // each member of a valid call takes a number, even if it has a name
+		specs[i].Client = cmp.Or(specs[i].Client, k.Name(fmt.Sprintf("member-%d", k.joined.Add(1))))
 	}
 	scripts, err := k.embedded().Scripts.Add(group, specs)
 	if err != nil {
@@ -121,10 +121,10 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	return list
 }
 
-// spec checks the description and fills in the defaults.
-func (m Member) spec(n int) (scripted.Spec, error) {
+// spec checks the description and fills in the defaults, except that of the client ID.
+func (m Member) spec() (scripted.Spec, error) {
 	s := scripted.Spec{
-		Client:     cmp.Or(m.ClientID, fmt.Sprintf("member-%d", n)),
+		Client:     m.ClientID,
 		Instance:   m.InstanceID,
 		Topics:     m.Topics,
 		Regex:      m.Regex,
