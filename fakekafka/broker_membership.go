@@ -52,7 +52,8 @@ func (b *BrokerHandle) Remove() error {
 
 // RestartAtNewAddress stops the broker if it is running, and starts it with the same node ID and
 // data on a new port of every listener. Clients have to learn the address from another broker. It
-// returns an error if a listener advertises a fixed port.
+// returns an error if a listener advertises a fixed port. If the broker cannot listen on a new port,
+// it remains stopped.
 func (b *BrokerHandle) RestartAtNewAddress() error {
 	b.k.helper.Helper()
 	err := b.k.embedded().RelocateBroker(int32(b.id))

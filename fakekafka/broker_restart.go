@@ -9,7 +9,8 @@ import (
 
 // RestartAfter stops the broker, refuses connections for d, and starts it again. It returns when the
 // broker is running. d passes on the clients' clock, which is virtual in a bubble or with the build
-// tag faketime. [Cluster.FastForward] does not shorten it, but the end of the test does.
+// tag faketime. [Cluster.FastForward] does not shorten it, but the end of the test does. If the broker
+// cannot listen again, it remains stopped.
 //
 // A process that restarts while its coordinator is down leaves its members and transactions behind.
 // Unlike Start, RestartAfter ends them by the rules of [App.Restart].

@@ -56,7 +56,7 @@ func (b *BrokerHandle) Start() error {
 }
 
 // Restart calls Stop and then Start. That normally takes milliseconds, so clients may not notice an
-// outage; see [BrokerHandle.RestartAfter].
+// outage; see [BrokerHandle.RestartAfter]. If the broker cannot listen again, it remains stopped.
 func (b *BrokerHandle) Restart() error {
 	b.k.helper.Helper()
 	if err := b.Stop(); err != nil {
@@ -97,7 +97,8 @@ func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 // Isolate simulates a network partition between the broker and the given client IDs, or all
 // clients if there are none. Connections stay open, but requests have no effect and get no
 // response. Other brokers and clients are unaffected. A client need not be connected yet; if it
-// never connects, the end of the isolation logs a warning.
+// never connects, the end of the isolation logs a warning. If one of the clients is isolated
+// already, Isolate returns an error and isolates none of the others.
 //
 // In a scope, each client must be one of its processes or have an ID from [Cluster.Name]. Without
 // clients, Isolate affects all scopes.

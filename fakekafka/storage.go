@@ -9,7 +9,8 @@ import (
 // DataDir keeps the cluster's state in a directory, which is created if needed. A later cluster
 // with the same directory continues with its topics, records, configs, groups, transactions, SCRAM
 // users and ACLs. Every change is written before it is acknowledged, so killing the process loses
-// nothing. Memory still holds all records and serves all reads.
+// nothing. Memory still holds all records and serves all reads. If a control cannot store its change,
+// it returns an error that says so, and the change remains in effect.
 //
 // A [Topic] that the directory already has keeps its stored partitions and configs. The start fails
 // if the directory is in use, damaged, or written in a newer format.

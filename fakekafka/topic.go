@@ -121,7 +121,8 @@ func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
 }
 
 // DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request
-// does; -1 deletes all.
+// does; -1 deletes all. As in Kafka, it fails if the topic's cleanup.policy is only compact, or if the
+// offset is above the high watermark.
 func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 	t.k.helper.Helper()
 	err := t.k.core.Backend.DeleteRecordsTo(t.name, partition, before)
@@ -129,6 +130,7 @@ func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 }
 
 // Compact runs the log cleaner on a compacted topic now, over everything that was produced so far.
+// If it fails at a partition, the error names that one, and the earlier partitions remain compacted.
 func (t *TopicHandle) Compact() error {
 	t.k.helper.Helper()
 	return t.k.reportError("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))

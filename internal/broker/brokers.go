@@ -83,7 +83,7 @@ func (c *Cluster) startBroker(id int32, ready <-chan struct{}) error {
 		return fmt.Errorf("broker %d is already running%s", id, c.Audience.Pick("; Restart stops and starts it", ""))
 	}
 	if err := n.Start(ready); err != nil {
-		return err
+		return fmt.Errorf("%w; the broker remains stopped", err)
 	}
 	var killed []int32
 	if n.Killed.Swap(false) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -53,5 +54,5 @@ func (c *Cluster) SetGroupConfig(group, name, value string) error {
 	if err != nil || c.storage == nil {
 		return err
 	}
-	return c.storage.CommitSettings()
+	return datadir.Unstored(c.storage.CommitSettings())
 }

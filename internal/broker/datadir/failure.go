@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"fmt"
 	"os"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -17,6 +18,14 @@ func (d *Dir) Err() error {
 		return *err
 	}
 	return nil
+}
+
+// Unstored adds to a write error that the change itself has taken effect in memory. It ignores nil.
+func Unstored(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w; the change is in effect, but is not stored yet", err)
 }
 
 // fail records a write error and returns it. It ignores nil.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
@@ -186,20 +187,28 @@ func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
 	if err != nil {
 		return err
 	}
-	var end int64
+	var end, high int64
 	code := p.Update(func(l *partitionlog.Log) wire.Code {
-		end = l.End()
+		end, high = l.End(), l.HighWatermark()
 		_, code := l.DeleteRecords(offset)
 		return wire.Code(code)
 	})
-	switch code {
-	case wire.None:
+	var why string
+	switch {
+	case code == wire.None:
 		return nil
-	case wire.UnknownTopicOrPartition:
+	case code == wire.UnknownTopicOrPartition:
 		return deletedMeanwhile(name)
+	case code == wire.PolicyViolation:
+		why = "its topic's cleanup.policy contains compact but not delete"
+	case offset < 0:
+		why = "pass at least 0, or -1 for all records"
+	case offset <= end:
+		why = fmt.Sprintf("its high watermark is %d, because too few replicas have the later records", high)
 	default:
-		return fmt.Errorf("%s-%d can't be deleted up to offset %d; it ends at %d", name, index, offset, end)
+		why = fmt.Sprintf("it ends at %d", end)
 	}
+	return fmt.Errorf("%s-%d can't be deleted up to offset %d; %s", name, index, offset, why)
 }
 
 // EmptyTopic deletes all records that consumers can read, and frees their segments. Unlike a
@@ -248,7 +257,7 @@ func (st *Store) CompactTopic(name string) error {
 			return deletedMeanwhile(name)
 		}
 		if _, err := p.compact(now, st.Guard.RoomToWork()); err != nil {
-			return err
+			return fmt.Errorf("%s-%d: %w; only the partitions before it have been compacted", name, p.Index, err)
 		}
 	}
 	return nil
@@ -300,7 +309,7 @@ func (st *Store) CreateTopicNow(s TopicSpec) error {
 
 // onTopics runs change on the loop, and stores its result in the data directory, if any.
 func (st *Store) onTopics(change func(m *Snapshot) error) (err error) {
-	if !st.Loop.Do(func() { err = cmp.Or(change(st.Load()), st.flush()) }) {
+	if !st.Loop.Do(func() { err = cmp.Or(change(st.Load()), datadir.Unstored(st.flush())) }) {
 		return eventloop.ErrClosed
 	}
 	return err

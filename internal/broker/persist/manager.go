@@ -130,7 +130,7 @@ func (m *Manager) Restore(d Deps, clusterID string) error {
 	if m.dir.Err() == nil { // otherwise retry does this
 		_ = d.Meta.ConfirmOffsets()
 	}
-	d.Security.OnChange = func() error { return m.wrap(m.saveSettings()) }
+	d.Security.OnChange = func() error { return m.wrap(datadir.Unstored(m.saveSettings())) }
 	m.SaveClock()
 	m.Log.Info("data directory opened", "path", m.path, "topics", len(topics), "groups", len(d.Groups.IDs()))
 	if skipped := time.Duration(m.cluster.SkippedNs); skipped > 0 && !m.Clock.Manual() {
