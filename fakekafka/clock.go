@@ -54,14 +54,18 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // in one step, in order of client ID.
 //
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
-// responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
-// If a static member is silent in a classic group or in lockstep, the live members finish their part
-// of a rebalance before each of the group's timers. In a synctest bubble, all goroutines run until
-// they block before each step.
+// responds; after WaitLimit the error names the client. Time that was skipped until then stays
+// skipped, and the error says how much. A timer that ends after d causes no error. If a static member
+// is silent in a classic group or in lockstep, the live members finish their part of a rebalance
+// before each of the group's timers. In a synctest bubble, all goroutines run until they block before
+// each step.
 //
 // A transaction that begins during the call is not aged by it. Open transactions whose timeout it
 // would reach get one second of wall-clock time in all to end, unless their client is paused, held
-// or crashed. One that stays open expires.
+// or crashed. As in Kafka, one that stays open expires at the coordinator's next check, which runs
+// every 10 s (transaction.abort.timed.out.transaction.cleanup.interval.ms). So skip more than its
+// timeout plus 10 s, or call [TransactionHandle.Abort]. [Cluster.Timeline] notes a transaction that
+// the call leaves open beyond its timeout.
 //
 // Records that clients write afterwards do not age by the skipped time. Idle connections do age, and
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients
@@ -91,9 +95,15 @@ func (k *Cluster) FastForward(d time.Duration) error {
 	}
 	from := k.Now()
 	err := k.embedded().FastForward(d, k.core.Options.WaitLimit, settle)
-	if err == nil {
-		k.skipped.add(from, from.Add(d))
+	skipped := d
+	if err != nil {
+		clock := k.embeddedNow().Clock
+		if skipped = clock.SkippedBefore(k.Now()) - clock.SkippedBefore(from); skipped <= 0 {
+			return k.reportError(call, err)
+		}
+		err = fmt.Errorf("%w; the clock has already moved by %s", err, skipped.Round(time.Millisecond))
 	}
+	k.skipped.add(from, from.Add(skipped))
 	return k.reportError(call, err)
 }
 

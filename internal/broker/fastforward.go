@@ -53,7 +53,11 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	for ok {
 		var done bool
 		var blocked *clientWait
-		ok = c.Loop.Do(func() { done, blocked = c.forwardOnce(target, limit) })
+		ok = c.Loop.Do(func() {
+			if done, blocked = c.forwardOnce(target, limit); done {
+				c.Txns.NoteOverdue()
+			}
+		})
 		if !ok || done {
 			break
 		}

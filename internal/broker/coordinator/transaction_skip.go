@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -22,7 +24,11 @@ type aging struct {
 	stored  int64         // the start timestamp in the log, which identifies the transaction
 	began   time.Time     // differs from stored only after CancelSkip
 	skipped time.Duration // the sum of the skips that found it open
+	isNoted bool          // the timeline says that it is overdue
 }
+
+// age returns how long the transaction has been open, with the precision of its timeout.
+func (a aging) age(now time.Time) time.Duration { return now.Sub(a.began).Truncate(time.Millisecond) }
 
 // startTime returns the start time of a transaction that begins now. During a skip, that is the end
 // of the skip. The log stores it, so the skip does not age the transaction on any coordinator.
@@ -86,6 +92,31 @@ func (tc *Transactions) CancelSkip() {
 			}
 		}
 	})
+	tc.NoteOverdue()
+}
+
+// NoteOverdue adds a row to the timeline for each transaction that a skip leaves open beyond its
+// timeout, unless it has one already. It runs on the loop.
+func (tc *Transactions) NoteOverdue() {
+	now := tc.Clock.Now()
+	tc.each(func(sh *txnShard) {
+		for _, d := range sh.allOngoing() {
+			a, aged := tc.agingOf(d)
+			if !aged || a.isNoted || a.age(now) <= timeoutOf(d) {
+				continue
+			}
+			a.isNoted = true
+			id := d.TransactionalID
+			tc.aged[id] = a
+			why := fmt.Sprintf("the coordinator checks for timeouts every %s", tc.Meta.Interval(metadata.TxnTimeoutInterval)())
+			if sh.log.UnderMinISR() {
+				why = "the transaction log has too few in-sync replicas"
+			}
+			// Other kinds of event would call Journal.OnChange, and so change how long fetches wait.
+			tc.Journal.RecordAbout(id, journal.EventTransaction,
+				fmt.Sprintf("%s is still Ongoing after its timeout of %s: %s", id, timeoutOf(d), why))
+		}
+	})
 }
 
 // AwaitEnds waits until each transaction has ended or its client is blocked, for at most skipGrace.
@@ -132,7 +163,7 @@ func (tc *Transactions) mayEnd(open transactions.Description, conns []*transport
 func (tc *Transactions) abortAged(now time.Time, sh *txnShard) {
 	for _, d := range sh.allOngoing() {
 		a, aged := tc.agingOf(d)
-		age := now.Sub(a.began).Truncate(time.Millisecond)
+		age := a.age(now)
 		if !aged || age <= timeoutOf(d) {
 			continue
 		}
