@@ -13,7 +13,8 @@ import (
 
 // ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of
 // sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a delay)
-// stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
+// stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0, except
+// with [KafkaTimings], where the first rebalance waits for a FastForward of 3 s.
 // A record that a client stamps with the wall-clock time ages from its arrival on this clock.
 // [TopicHandle.Produce] and topics with LogAppendTime take their timestamps from this clock.
 //
@@ -72,9 +73,10 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // with a request in flight stay connected. So do aiokafka and kafka-go's Writer and Client if the
 // limit is over 30 s, after which kafka-go would close an idle connection itself.
 //
-// A record's age is the same whether it is stamped with the client's time or with [Cluster.Now].
-// That age applies to retention, segment rolling, compaction lags, producer ID expiry and timestamp
-// validation.
+// A client's new record has the same age whether it is stamped with the client's time or with
+// [Cluster.Now]. That age applies to retention, segment rolling, compaction lags, producer ID expiry
+// and timestamp validation. To backdate it, start from the client's time. [TopicHandle.Produce] uses
+// the brokers' clock, so base [Record.At] on Now.
 //
 // A client can stay connected and stop heartbeating, as a static librdkafka member does after
 // max.poll.interval.ms. The broker learns a classic member's interval from its first three
