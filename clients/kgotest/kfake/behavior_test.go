@@ -489,6 +489,26 @@ func TestFaultFailsOnlyItsPartitionWithAnyError(t *testing.T) {
 	})
 }
 
+func TestFaultsOfAFetchSessionFormASequence(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		c := r.dial(0)
+		req := &kmsg.FetchRequest{Version: 11, ReplicaID: -1, MaxBytes: 1000, Topics: []kmsg.FetchRequestTopic{
+			{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{CurrentLeaderEpoch: -1, PartitionMaxBytes: 1000}}},
+		}}
+		req.SessionID, req.Topics = ask[*kmsg.FetchResponse](c, req).SessionID, nil
+		errs := []*kerr.Error{kerr.KafkaStorageError, kerr.TopicAuthorizationFailed}
+		for _, err := range errs {
+			r.Fault(kfake.Fault{Topic: "t", Err: err})
+		}
+		for _, err := range errs {
+			req.SessionEpoch++
+			resp := ask[*kmsg.FetchResponse](c, req)
+			equal(t, len(resp.Topics), 1)
+			equal(t, resp.Topics[0].Partitions[0].ErrorCode, err.Code)
+		}
+	})
+}
+
 func TestFaultByCoordinatorKeyAndTopicID(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		find := func(kind int8, key string) int16 {
