@@ -6,7 +6,8 @@ import (
 )
 
 // drain waits until the brokers have processed what clients have written, except for requests that
-// the test holds, pauses or delays. It fails the test if that takes longer than WaitLimit.
+// a test holds, pauses or delays, or that a hook of another scope blocks. It fails the test if that
+// takes longer than WaitLimit.
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
 	k.await(tb, "", func(ctx context.Context) error { return k.explain(k.waits.Drained(ctx)) })

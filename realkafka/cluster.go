@@ -188,8 +188,5 @@ func (c *cluster) Addrs() []string { return slices.Clone(c.addrs) }
 func (c *cluster) Now() time.Time  { return time.Now() }
 func (c *cluster) Look(fn func())  { fn() }
 
-// AwaitDrain returns at once, because a client cannot see other clients' requests.
-func (c *cluster) AwaitDrain(context.Context) error { return nil }
-
 // Rest returns at once, because there are no scripted members.
 func (c *cluster) Rest() {}

@@ -24,8 +24,6 @@ func (e Embedded) Await(ctx context.Context, check func() bool) error {
 	return e.Loop.Await(ctx, check)
 }
 
-func (e Embedded) AwaitDrain(ctx context.Context) error { return e.Servers.AwaitDrain(ctx) }
-
 func (e Embedded) Rest() { e.Settle() }
 
 func (e Embedded) CreateTopicNow(spec TopicSpec) error {

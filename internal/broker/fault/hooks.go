@@ -32,6 +32,8 @@ func (in *Injector) runCallback(rule *Rule, call *Call, kind string, fn func() (
 	if call.Response != nil {
 		reason = transport.ForResponseHook
 	}
+	call.Session.SetHook(in.hookOf(rule, call)) // before Waits, which wakes the checks
+	defer call.Session.SetHook(nil)
 	call.Peer.Waits(reason, nil)
 	defer call.Peer.Continues()
 	run := fn

@@ -74,6 +74,21 @@ func (in *Injector) inScope(s *Scope, call *Call) bool {
 	return found
 }
 
+// hookOf describes a rule's hook for the checks of other scopes. It returns nil outside a scope.
+func (in *Injector) hookOf(rule *Rule, call *Call) *transport.Hook {
+	if rule.Scope == nil {
+		return nil
+	}
+	h := &transport.Hook{Scope: rule.Scope.Prefix}
+	if call.Key == wire.Produce {
+		in.anyName(call.Session.FullName(call.Client), call.Request, func(name string) bool {
+			h.Written = append(h.Written, strings.Clone(name)) // a check may read it after the request
+			return false
+		})
+	}
+	return h
+}
+
 // anyName reports whether match returns true for the client, or for a group, transactional ID or
 // topic of its request.
 func (in *Injector) anyName(client string, req kmsg.Request, match func(name string) bool) (found bool) {

@@ -16,7 +16,7 @@ func (ns *Servers) DrainBeforeSkip() {
 	ctx, cancel := context.WithTimeout(context.Background(), maxDrainBeforeSkip)
 	defer cancel()
 	// A request that takes longer, such as one behind a long fetch, arrives after the skip.
-	if pending := ns.awaitDrain(ctx); len(pending) > 0 {
+	if pending := ns.awaitDrain(ctx, ""); len(pending) > 0 {
 		ns.Journal.NoteTimeLimit("time is skipped", maxDrainBeforeSkip, strings.Join(textfmt.Few(pending, "clients"), "; "))
 	}
 }

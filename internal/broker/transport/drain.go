@@ -34,6 +34,7 @@ const maxFlushes = 16
 // catch up only once, so later traffic does not keep a Drain from finishing.
 type Drain struct {
 	set      *Servers
+	scope    string // the prefix of the caller's scope
 	conns    []drainingConn
 	flushing atomic.Bool // flushAgain is waiting for loopback
 }
@@ -60,10 +61,10 @@ func (ns *Servers) AwaitArrivals() {
 	}
 }
 
-// StartDrain starts a Drain. It must not be called on the control loop. In a callback such as
-// Observe the Drain is empty, because it would wait for its own caller.
-func (ns *Servers) StartDrain() *Drain {
-	d := &Drain{set: ns}
+// StartDrain starts a Drain for the scope with this prefix. It must not be called on the control loop.
+// In a callback such as Observe the Drain is empty, because it would wait for its own caller.
+func (ns *Servers) StartDrain(scope string) *Drain {
+	d := &Drain{set: ns, scope: scope}
 	if eventloop.InCallback() {
 		return d
 	}
@@ -91,16 +92,16 @@ func (ns *Servers) StartDrain() *Drain {
 
 // AwaitDrain waits until the requests that clients have written are processed, or the cluster is
 // closed. If ctx ends first, the error names the clients.
-func (ns *Servers) AwaitDrain(ctx context.Context) error {
-	if pending := ns.awaitDrain(ctx); len(pending) > 0 {
+func (ns *Servers) AwaitDrain(ctx context.Context, scope string) error {
+	if pending := ns.awaitDrain(ctx, scope); len(pending) > 0 {
 		return fmt.Errorf("%s: %w", strings.Join(pending, "; "), ctx.Err())
 	}
 	return nil
 }
 
 // awaitDrain is AwaitDrain, and returns the result of Drain.Pending if ctx ends first.
-func (ns *Servers) awaitDrain(ctx context.Context) (pending []string) {
-	d := ns.StartDrain()
+func (ns *Servers) awaitDrain(ctx context.Context, scope string) (pending []string) {
+	d := ns.StartDrain(scope)
 	drained := func() bool {
 		pending = d.Pending()
 		return len(pending) == 0
@@ -112,12 +113,16 @@ func (ns *Servers) awaitDrain(ctx context.Context) (pending []string) {
 }
 
 // Pending describes the connections that have not caught up. Use it in a condition of Await.
+// It omits a connection for as long as a hook of another scope blocks it.
 func (d *Drain) Pending() []string {
 	if !d.flushing.Load() {
 		d.removeCaughtUp()
 	}
 	var pending []string
 	for _, dc := range d.conns {
+		if dc.conn.isInHookOutside(d.scope) {
+			continue
+		}
 		pending = append(pending, fmt.Sprintf("broker %d has not processed all that client %q has written",
 			dc.conn.server.ID, dc.conn.ClientID()))
 	}

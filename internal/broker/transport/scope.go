@@ -1,9 +1,12 @@
 package transport
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // FullName returns the name that distinguishes a client from those of other scopes. That is its
@@ -35,4 +38,25 @@ func (s *Session) SetScope(scope string) {
 	if before == "" && s.ID != 0 { // scripted members share their log
 		s.Requests.Claim(own)
 	}
+}
+
+// Hook describes a rule's function that runs for a session's request.
+type Hook struct {
+	Scope   string   // the prefix of the rule's scope, or ""
+	Written []string // the request's names, if it is a Produce
+}
+
+// SetHook records the hook that is about to run, or nil after it has returned.
+func (s *Session) SetHook(h *Hook) { concurrent.Store(&s.hook, h) }
+
+// isInHookOutside reports whether a hook of another scope blocks the session, and nothing suggests
+// that it writes for this scope too. A client that scopes share can do that in the same request, or
+// in an unread one.
+func (s *Session) isInHookOutside(scope string) bool {
+	h := concurrent.Load(&s.hook)
+	if h == nil || journal.Visible(scope, h.Scope) {
+		return false
+	}
+	writesNow := slices.ContainsFunc(h.Written, func(name string) bool { return strings.HasPrefix(name, scope) })
+	return !writesNow && !s.Requests.Has(journal.RequestQuery{Key: wire.Produce, Scope: scope})
 }

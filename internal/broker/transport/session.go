@@ -29,6 +29,7 @@ type Session struct {
 	Active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
 	severed  atomic.Bool
 	scope    concurrent.Pointer[string]
+	hook     concurrent.Pointer[Hook]
 
 	slots   []any
 	onClose []func()

@@ -100,7 +100,7 @@ func (r *Runner) Until(ctx context.Context, s Spec) error {
 		e := &evaluation{Runner: r, Spec: s, end: spanOf(ctx).over(), unprocessed: func() []string { return nil }}
 		began := time.Now()
 		if s.Changed != nil && s.Drain { // Check has effects, so it cannot run before the drain
-			if err := r.Cluster.Backend.AwaitDrain(drainLimit(ctx)); err != nil {
+			if err := r.drain(ctx); err != nil {
 				return err
 			}
 		}
@@ -124,7 +124,15 @@ func (r *Runner) Yield() {
 
 // Drained waits until the brokers have processed what clients have written.
 func (r *Runner) Drained(ctx context.Context) error {
-	return r.Run(ctx, func() error { return r.Cluster.Backend.AwaitDrain(drainLimit(ctx)) })
+	return r.Run(ctx, func() error { return r.drain(ctx) })
+}
+
+// drain returns at once on a real cluster, whose sockets cannot be inspected.
+func (r *Runner) drain(ctx context.Context) error {
+	if b := r.embedded(); b != nil {
+		return b.Servers.AwaitDrain(drainLimit(ctx), r.Cluster.Prefix)
+	}
+	return nil
 }
 
 // Run runs a wait that blocks by its own means until ctx ends. It shows the wait to lockstep, and
@@ -175,7 +183,7 @@ func (e *evaluation) await(ctx context.Context) (err error) {
 	switch {
 	case embedded == nil: // a real cluster's sockets cannot be inspected
 	case e.Drain:
-		e.unprocessed = embedded.Servers.StartDrain().Pending
+		e.unprocessed = embedded.Servers.StartDrain(e.Cluster.Prefix).Pending
 	default:
 		embedded.Servers.AwaitArrivals() // Check may ask whether a client has closed
 	}
