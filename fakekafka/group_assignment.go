@@ -76,7 +76,9 @@ func (g *Group) matches(want Assignment, s GroupState) (bool, string) {
 	candidates := membersByName(s)
 	for _, name := range want.members() {
 		named := s
-		named.Members = candidates[name]
+		if named.Members = candidates[name]; named.Members == nil {
+			named.Members = candidates[display.OtherName(g.k.core.Prefix, name)]
+		}
 		if !diagnose.HasMember(named, name) {
 			ok = false
 			why := "no such member"

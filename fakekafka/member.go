@@ -115,7 +115,7 @@ func (m *MemberHandle) noteReach(paused MemberState) {
 	k, hint := m.g.k, ""
 	k.core.Backend.Look(func() {
 		co, process := k.embedded().Groups, m.g.processOf(paused)
-		if process != nil && process.Name == m.name {
+		if process != nil && (process.Name == m.name || process.FullName == m.name) {
 			return
 		}
 		// A whole process is expected to hang, so only its members in this group are a surprise.

@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
@@ -31,7 +32,7 @@ func (g *Group) lookUp(name string) (found []MemberState, err error) {
 // resolve returns the one member that has a name, or all members of the process that has it, in
 // the order of their numbers. It runs on the control loop.
 func (g *Group) resolve(s GroupState, name string) ([]MemberState, error) {
-	named := display.MembersNamed(s, name)
+	named := diagnose.MembersNamed(s, name)
 	switch len(named) {
 	case 0:
 		return nil, display.UnknownMember(s, name, g.k.numbers())
@@ -39,11 +40,12 @@ func (g *Group) resolve(s GroupState, name string) ([]MemberState, error) {
 		return named, nil
 	}
 	var others, earlier int
+	process := strings.TrimPrefix(name, g.k.core.Prefix)
 	for _, m := range named {
 		switch owner := g.processOf(m); {
-		case g.isRestoredProcess(m, name):
+		case g.isRestoredProcess(m, process):
 			earlier++
-		case owner == nil || owner.Name != name:
+		case owner == nil || (owner.Name != name && owner.Name != process):
 			others++
 		case isSuperseded(owner):
 			earlier++

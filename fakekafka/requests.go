@@ -46,7 +46,7 @@ func (q *RequestQuery) validate() error {
 	return q.k.reportError(fmt.Sprintf(q.k.pick("Requests(%s)", "cannot count %s"), q.text()), q.err)
 }
 
-// From selects requests with this client ID.
+// From selects requests with this client ID or process name. In a scope, it may be short or full.
 func (q *RequestQuery) From(client string) *RequestQuery {
 	if client == "" {
 		q.setError("From: ", errEmptyArgument)
@@ -192,12 +192,12 @@ func (q *RequestQuery) List() []RequestEntry {
 
 // DropConnections closes all connections with this client ID and returns how many were open. It logs a
 // warning if no such client has ever sent a request. In a scope, it closes only the connections
-// that have used the scope's names or belong to its processes.
+// that have used the scope's names or belong to its processes, and the name may be short or full.
 func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client, k.core.Prefix)
 	k.settle()
 	if n == 0 {
-		k.embedded().Journal.WarnIfUnknownClient(fmt.Sprintf("DropConnections(%q)", client), client)
+		k.embedded().Journal.WarnIfUnknownClient(k.core.Prefix, fmt.Sprintf("DropConnections(%q)", client), client)
 	}
 	return n
 }

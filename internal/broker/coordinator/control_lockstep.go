@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
@@ -128,7 +129,7 @@ func (c *Controls) Admit(group string, names []string) error {
 		if !g.InLockstep() {
 			return errors.New("the group is not in lockstep; " + c.co.Audience.Pick("call Lockstep first", "put it in lockstep first"))
 		}
-		g.Admit(names)
+		g.Admit(journal.ScopeOf(group), names)
 		return nil
 	})
 }

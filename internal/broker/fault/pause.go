@@ -232,7 +232,7 @@ func (in *Injector) warnIfUnused(p *pause) {
 	if !p.isolation || p.client == "" || p.gate.Total() > 0 {
 		return
 	}
-	in.Journal.WarnIfUnknownClient("the "+p.gate.Name, p.client)
+	in.Journal.WarnIfUnknownClient(p.scope, "the "+p.gate.Name, p.client)
 }
 
 // Isolate cuts clients off from a broker, like a network that loses every packet: their requests

@@ -160,22 +160,32 @@ func (l *RequestLog) absorb(ended *RequestLog) {
 // RequestQuery selects entries of the request log. A zero field matches everything, except for Key.
 type RequestQuery struct {
 	Key    wire.Key // protocol.AnyKey for every API
-	Client string
+	Client string   // in either form, if the query has a scope
 	Group  string
 	Broker *int32
 	Scope  string // a scope's prefix
 	// VisibleTo is a scope's prefix. Unlike Scope, it keeps the requests that belong to no scope.
 	VisibleTo string
+
+	otherClient string // the other form of Client
+}
+
+// asLogged returns the query with its names as the log stores them.
+func (q RequestQuery) asLogged() RequestQuery {
+	q.otherClient = display.Bounded(display.OtherName(cmp.Or(q.Scope, q.VisibleTo), q.Client))
+	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
+	return q
 }
 
 func (q RequestQuery) matches(e *RequestEntry) bool {
-	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
+	isFromClient := q.Client == "" || q.Client == e.Client || q.otherClient == e.Client
+	return (q.Key == protocol.AnyKey || q.Key == e.Key) && isFromClient && (q.Group == "" || q.Group == e.Group) &&
 		(q.Broker == nil || *q.Broker == e.Broker) && e.InScope(q.Scope) && Visible(q.VisibleTo, e.scope)
 }
 
 // Has reports whether q selects one of the log's recent requests.
 func (l *RequestLog) Has(q RequestQuery) bool {
-	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
+	q = q.asLogged()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.ContainsFunc(l.recent, func(logged logEntry) bool {
@@ -187,7 +197,7 @@ func (l *RequestLog) Has(q RequestQuery) bool {
 // Requests returns the number of requests that a query selects, and the recent ones among them in
 // order of arrival.
 func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
-	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
+	q = q.asLogged()
 	j.logs.Lock()
 	defer j.logs.Unlock()
 	for _, l := range j.allLogs() {
@@ -208,13 +218,13 @@ func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 	return count + len(recent), recent
 }
 
-// WarnIfUnknownClient logs that an operation on a client had no effect, if that client has never
-// sent a request.
-func (j *Journal) WarnIfUnknownClient(what, client string) {
-	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
+// WarnIfUnknownClient logs that a scope's operation on a client had no effect, if that client has
+// never sent a request.
+func (j *Journal) WarnIfUnknownClient(scope, what, client string) {
+	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client, VisibleTo: scope}); n > 0 {
 		return
 	}
-	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders("")))
+	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders(scope)))
 }
 
 // ClientsOf names some of the clients that sent the requests, for messages.

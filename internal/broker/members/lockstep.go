@@ -28,6 +28,7 @@ type admission struct {
 	// These fields decide who enters; see order.go.
 	names      []string  // the test has named the clients of the next admission
 	lastNames  []string  // the same for the last one
+	scope      string    // the prefix that these names may have or omit
 	passedOver []Process // the processes that were starting at the last admission
 	limit      timeLimit // the limit that has delayed a returning client since then
 
@@ -119,8 +120,11 @@ func (g *Group) CancelAdmitOnce() {
 	}
 }
 
-// Admit limits the next admission to the clients with these client IDs or instance IDs.
-func (g *Group) Admit(names []string) { g.admission.names = slices.Clone(names) }
+// Admit limits the next admission to the clients with these client IDs or instance IDs. scope is
+// the prefix of the group's scope.
+func (g *Group) Admit(scope string, names []string) {
+	g.admission.scope, g.admission.names = scope, slices.Clone(names)
+}
 
 // Named returns the names that Admit has given for the next admission, and those of them that would
 // not be among the room clients that it admits.
@@ -167,7 +171,7 @@ func (g *Group) Waiting(wall time.Time) (all []Waiting) {
 		names = g.admission.lastNames
 	}
 	for _, r := range slices.Concat(g.entering, g.eligible(wall)) {
-		excluded := r.phase == waiting && r.isOmittedFrom(names)
+		excluded := r.phase == waiting && g.admission.omits(names, r)
 		all = append(all, Waiting{r.client.ID, r.former != nil, excluded})
 	}
 	return all

@@ -76,21 +76,23 @@ func subscriptionOf(join kmsg.Request) string {
 
 // choose returns the clients that would enter now, at most room of them.
 func (g *Group) choose(wall time.Time, room int) []*record {
-	list := slices.DeleteFunc(g.eligible(wall), func(r *record) bool { return r.isOmittedFrom(g.admission.names) })
+	list := slices.DeleteFunc(g.eligible(wall), func(r *record) bool { return g.admission.omits(g.admission.names, r) })
 	return list[:min(max(room, 0), len(list))]
 }
 
-func (r *record) hasName(name string) bool { return r.client.ID == name || r.instance == name }
+func (a *admission) hasName(r *record, name string) bool {
+	return r.client.ID == name || r.client.ID == display.OtherName(a.scope, name) || r.instance == name
+}
 
-// isOmittedFrom reports whether the test has given names, and none of them is the client's.
-func (r *record) isOmittedFrom(names []string) bool {
-	return names != nil && !slices.ContainsFunc(names, r.hasName)
+// omits reports whether the test has given names, and none of them is the client's.
+func (a *admission) omits(names []string, r *record) bool {
+	return names != nil && !slices.ContainsFunc(names, func(name string) bool { return a.hasName(r, name) })
 }
 
 // unmatched returns the names for the next admission that none of the chosen clients has.
 func (a *admission) unmatched(chosen []*record) []string {
 	return slices.DeleteFunc(slices.Clone(a.names), func(name string) bool {
-		return slices.ContainsFunc(chosen, func(r *record) bool { return r.hasName(name) })
+		return slices.ContainsFunc(chosen, func(r *record) bool { return a.hasName(r, name) })
 	})
 }
 

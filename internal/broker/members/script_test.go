@@ -123,7 +123,7 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		w.wait = &Wait{Size: n}
 		g.BeginWait(w.wall, w.wait)
 	case "admit":
-		g.Admit(args)
+		g.Admit("", args)
 	case "leave-together":
 		groupcontrol.Update(&w.controls, groupID, func(c *groupcontrol.Controls) { c.LeaveTogether = true })
 	case "quiet": // discards the output so far

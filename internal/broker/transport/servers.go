@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Options sets where the brokers listen.
@@ -169,9 +170,11 @@ func (ns *Servers) Connections() (all []*Conn) {
 // DropConnections closes the connections of a client and returns how many were open. If scope is not
 // empty, it closes only those of the scope with that prefix.
 func (ns *Servers) DropConnections(client, scope string) int {
-	n := 0
+	n, other := 0, display.OtherName(scope, client)
 	for _, cn := range ns.Connections() {
-		if id := cn.ClientID(); (id == client || cn.FullName(id) == client) && strings.HasPrefix(cn.Scope(), scope) {
+		id := cn.ClientID()
+		hasName := id == client || id == other || cn.FullName(id) == client
+		if hasName && strings.HasPrefix(cn.Scope(), scope) {
 			if cn.IsOpen() && !cn.Abandoned() {
 				n++
 			}

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
@@ -19,6 +20,8 @@ func (g Group) NotLeft(name, process string) (got string, hints []string) {
 	if facts.unloaded {
 		return "cannot check, because the group's coordinator is not running", nil
 	}
+	events := g.Broker.Journal.HistoryAround(g.id)
+	name = g.nameInHistory(events, name)
 	if present := display.MembersNamed(s, name); len(present) > 0 {
 		var labels []string
 		for _, m := range present {
@@ -27,7 +30,6 @@ func (g Group) NotLeft(name, process string) (got string, hints []string) {
 		got = "it still has " + textfmt.Count(len(present), "member") + ": " + textfmt.JoinFirst(labels, textfmt.MaxItems)
 		return got, append(g.staysByDesign(s, present[0].InstanceID), facts.describeSilent(present, false)...)
 	}
-	events := g.Broker.Journal.HistoryAround(g.id)
 	latest, sawJoin := latestMemberships(events, name, process)
 	if _, first, _ := g.Broker.Journal.Events(0, 0); !sawJoin && first > 0 {
 		return "cannot check, because the history has dropped its oldest events and has no join of that name", nil
@@ -47,6 +49,17 @@ func (g Group) NotLeft(name, process string) (got string, hints []string) {
 		}
 	}
 	return "", nil
+}
+
+// nameInHistory returns the form of a client's name that the group's events have. It prefers name.
+func (g Group) nameInHistory(events []groups.Event, name string) string {
+	has := func(name string) bool {
+		return slices.ContainsFunc(events, func(e groups.Event) bool { return e.Group == g.id && (e.ClientID == name || e.InstanceID == name) })
+	}
+	if other := display.OtherName(g.Scope, name); !has(name) && has(other) {
+		return other
+	}
+	return name
 }
 
 // membership is a member in a group's history.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -119,4 +120,14 @@ func MemberLabel(m groups.MemberState) string {
 }
 
 // HasMember reports whether a client ID, instance ID or member ID belongs to a member.
-func HasMember(s groups.State, name string) bool { return len(display.MembersNamed(s, name)) > 0 }
+func HasMember(s groups.State, name string) bool { return len(MembersNamed(s, name)) > 0 }
+
+// MembersNamed is display.MembersNamed, and tries the other form of a client's name in a scope.
+func MembersNamed(s groups.State, name string) []groups.MemberState {
+	named, scope := display.MembersNamed(s, name), journal.ScopeOf(s.ID)
+	if len(named) > 0 || scope == "" {
+		return named
+	}
+	other := display.OtherName(scope, name)
+	return slices.DeleteFunc(display.MembersNamed(s, other), func(m groups.MemberState) bool { return m.ClientID != other })
+}
