@@ -39,8 +39,8 @@ type Pauser interface {
 	Paused(client string, broker int32, key wire.Key) bool
 	// PauseOf returns a function that waits out the request's pause, or nil if it has none.
 	PauseOf(*transport.Request) (wait func() error)
-	// LastFault returns the wall-clock time at which a rule or a pause last acted on a client.
-	LastFault(client string) time.Time
+	// LastFault returns the wall-clock time at which a rule or a pause last acted on a scope's client.
+	LastFault(scope, client string) time.Time
 }
 
 // Observer follows the group coordinator on behalf of members that run inside the broker. All

@@ -132,5 +132,5 @@ func (co *Groups) isCutOff(sh *shard, c *connClient) bool {
 
 // hadFaultSinceRequest reports whether a rule or a pause has acted on a client since it last reached a shard.
 func (co *Groups) hadFaultSinceRequest(c *connClient) bool {
-	return !co.pauser.LastFault(c.ID).Before(c.lastRequest)
+	return !co.pauser.LastFault(c.conn.Scope(), c.ID).Before(c.lastRequest)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Scope confines rules to one of the tests that share a cluster.
@@ -62,10 +63,20 @@ func (in *Injector) EndScope(s *Scope) (unused []string) {
 	return unused
 }
 
-// inScope reports whether a request carries any of the scope's names.
+// isFrom reports whether the rule selects a client. In a scope, it may have either form of the name.
+func (r *Rule) isFrom(client string) bool {
+	return r.Client == "" || r.Client == client || display.OtherName(r.Scope.prefix(), r.Client) == client
+}
+
+// inScope reports whether a request carries any of the scope's names. It is false for the processes
+// and client IDs of other scopes, whose requests name every topic if they list the cluster.
 func (in *Injector) inScope(s *Scope, call *Call) bool {
+	client := call.Session.FullName(call.Client)
+	if !journal.Visible(s.Prefix, client) {
+		return false
+	}
 	owns := func(name string) bool { return strings.HasPrefix(name, s.Prefix) }
-	meta, found := in.Meta.Load(), in.anyName(call.Session.FullName(call.Client), call.Request, owns)
+	meta, found := in.Meta.Load(), in.anyName(client, call.Request, owns)
 	if f, ok := call.Request.(*kmsg.FetchRequest); ok && !found && f.SessionEpoch > 0 {
 		return slices.ContainsFunc(meta.TopicNames(), func(topic string) bool {
 			return owns(topic) && in.Data.SessionHas(call.Broker, f.SessionID, topic, -1)

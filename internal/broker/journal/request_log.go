@@ -75,7 +75,10 @@ func (l *RequestLog) Add(at int64, broker int32, client, scope string, req kmsg.
 	who := requester{client: display.Bounded(client), scope: scope, broker: broker}
 	if wire.IsGroupKey(key) || key == wire.FindCoordinator {
 		who.group = display.Bounded(wire.GroupOf(req))
-		who.scope = cmp.Or(ScopeOf(who.group), scope)
+		// A client of one scope stays in it when it asks about the group of another.
+		if ofGroup := ScopeOf(who.group); strings.HasPrefix(ofGroup, scope) {
+			who.scope = ofGroup
+		}
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
