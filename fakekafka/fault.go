@@ -155,7 +155,7 @@ func (f *FaultRule) Group(id string) *FaultRule {
 	return f.addFilter(func(r *fault.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
 }
 
-// From selects requests with this client ID.
+// From selects requests with this client ID or process name. In a scope, it may be short or full.
 func (f *FaultRule) From(client string) *FaultRule {
 	f.k.helper.Helper()
 	f.noteArgument(client != "", "From")

@@ -85,7 +85,7 @@ func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protoc
 }
 
 // MayApply reports whether a rule might act on a request. It runs no user code.
-func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayApply(r) }
+func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayApply(in, r) }
 
 // Paused reports whether a client's requests of one API are blocked at a broker. For a supervised
 // process, pass its FullName.

@@ -98,10 +98,13 @@ type rules struct {
 
 // mayApply reports whether a rule might apply to a request. It checks only the conditions that run
 // no user code and change no counter.
-func (rs *rules) mayApply(r *transport.Request) bool {
+func (rs *rules) mayApply(in *Injector, r *transport.Request) bool {
 	for _, rule := range rs.all() {
-		if (rule.Key == protocol.AnyKey || rule.Key == r.Key) && (rule.Client == "" || rule.Client == r.ClientID) && (rule.Broker == nil || *rule.Broker == r.NodeID) &&
-			(rule.Group == "" || slices.Contains(wire.GroupsOf(r.Body), rule.Group)) && !rule.spent() {
+		if !rule.selectsHeader(r.Key, r.ClientID, r.NodeID) || rule.spent() {
+			continue
+		}
+		hasGroup := rule.Group == "" || slices.Contains(wire.GroupsOf(r.Body), rule.Group)
+		if hasGroup && (rule.Scope == nil || in.inScope(rule.Scope, newCall(r))) {
 			return true
 		}
 	}
@@ -161,10 +164,15 @@ func (rs *rules) all() []*Rule {
 	return nil
 }
 
+// selectsHeader checks the conditions that do not depend on a request's body.
+func (r *Rule) selectsHeader(key wire.Key, client string, broker int32) bool {
+	return (r.Key == protocol.AnyKey || r.Key == key) && r.isFrom(client) && (r.Broker == nil || *r.Broker == broker)
+}
+
 // selects reports whether a request meets the rule's conditions, apart from When and After. A Fail rule
 // selects it only if earlier rules have left some of the rule's resources.
 func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
-	if r.Key != protocol.AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != nil && *r.Broker != call.Broker {
+	if !r.selectsHeader(call.Key, call.Client, call.Broker) {
 		return false
 	}
 	about := call.Request
@@ -180,10 +188,7 @@ func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
 	if wire.NoAcks(call.Request) && r.Action.Rewrite != nil {
 		return false
 	}
-	if r.spent() || r.Scope != nil && !in.inScope(r.Scope, call) {
-		return false
-	}
-	return true
+	return !r.spent() && (r.Scope == nil || in.inScope(r.Scope, call))
 }
 
 // callWhen calls a rule's When function. A panic in it fails the test and not the broker.
