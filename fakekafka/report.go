@@ -20,7 +20,7 @@ func (k *Cluster) callSite() string {
 }
 
 // settle ends every control call, so that later calls see its effect on the brokers.
-func (k *Cluster) settle() { k.core.Backend.Rest() }
+func (k *Cluster) settle() { k.core.Settle() }
 
 // catchUp waits for the fetches that Produce and Load have woken. A call needs it only if it does not
 // begin with embedded, Backend.Look, a control of the Backend or a wait.
@@ -37,7 +37,7 @@ func (k *Cluster) reportWrite(call string, err error) error {
 		k.helper.Helper()
 		return k.reportError(call, err)
 	}
-	k.embeddedNow().EndWrite()
+	k.embeddedNow().EndWrite(k.core.Prefix)
 	k.releaseBeforeCleanups()
 	return nil
 }

@@ -187,6 +187,3 @@ func (c *cluster) Await(ctx context.Context, check func() bool) error {
 func (c *cluster) Addrs() []string { return slices.Clone(c.addrs) }
 func (c *cluster) Now() time.Time  { return time.Now() }
 func (c *cluster) Look(fn func())  { fn() }
-
-// Rest returns at once, because there are no scripted members.
-func (c *cluster) Rest() {}

@@ -35,9 +35,6 @@ type Backend interface {
 	// transactions do not change meanwhile, and fn must not block.
 	Look(fn func())
 	Await(ctx context.Context, check func() bool) error
-	// Rest waits until the scripted members are idle, and until the requests that a control has freed
-	// are handled or wait again. A real cluster has neither.
-	Rest()
 
 	CreateTopicNow(TopicSpec) error
 	DeleteTopicNow(topic string) error

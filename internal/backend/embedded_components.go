@@ -24,8 +24,6 @@ func (e Embedded) Await(ctx context.Context, check func() bool) error {
 	return e.Loop.Await(ctx, check)
 }
 
-func (e Embedded) Rest() { e.Settle() }
-
 func (e Embedded) CreateTopicNow(spec TopicSpec) error {
 	e.CatchUp()
 	return e.Meta.CreateTopicNow(spec)

@@ -61,7 +61,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		if !ok || done {
 			break
 		}
-		c.Scripts.AwaitIdle()
+		c.Scripts.AwaitIdle("")
 		quiesce()
 		switch {
 		case blocked == nil:

@@ -83,7 +83,7 @@ func (c *Cluster) RelocateBroker(id int32) error {
 	}
 	if err == nil && n.Running() {
 		err = c.StopBroker(id, true)
-		c.Scripts.AwaitIdle() // they react to the stop before the start
+		c.Scripts.AwaitIdle("") // they react to the stop before the start
 	}
 	if err != nil {
 		return err

@@ -113,7 +113,15 @@ func (c *Cluster) GroupIDs() []string {
 // EndDelays lets the requests that fault rules are delaying continue.
 func (c *Cluster) EndDelays() {
 	c.Embedded().Faults.EndDelays()
-	c.Backend.Rest()
+	c.Settle()
+}
+
+// Settle waits until the scripted members are idle, and until the requests that a control has freed
+// are handled or wait again. A real cluster has neither.
+func (c *Cluster) Settle() {
+	if b, ok := c.Backend.(backend.Embedded); ok {
+		b.Settle(c.Prefix)
+	}
 }
 
 // EndLockstep ends lockstep for one group.

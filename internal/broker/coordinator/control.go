@@ -34,7 +34,7 @@ func (c *Controls) onPartition(group string, do func(now time.Time, p *metadata.
 
 // onShard calls do on the loop with a group's shard, and waits until the scripted members have reacted.
 func (c *Controls) onShard(group string, do func(now time.Time, sh *shard) error) error {
-	defer c.co.observer.AwaitIdle()
+	defer c.co.observer.AwaitIdle(group)
 	return c.onPartition(group, func(now time.Time, p *metadata.Partition) error {
 		sh := c.co.shards[p.Index]
 		if sh == nil {
@@ -118,7 +118,7 @@ func (c *Controls) Hold(group string, step groups.Step) error {
 
 // Release undoes one call of Hold. Unlike other controls, it needs no coordinator.
 func (c *Controls) Release(group string, step groups.Step) error {
-	defer c.co.observer.AwaitIdle()
+	defer c.co.observer.AwaitIdle(group)
 	return c.onPartition(group, func(now time.Time, p *metadata.Partition) error {
 		if sh := c.co.shards[p.Index]; sh != nil {
 			c.co.dirty[p.Index] = struct{}{}

@@ -59,14 +59,24 @@ func (c *Controls) ExpectedMembers(group string) (n int) {
 
 // CancelExpectations undoes ExpectMembers for the selected groups. It also forgets a missed one.
 func (c *Controls) CancelExpectations(selected func(group string) bool) {
-	defer c.co.observer.AwaitIdle()
+	all := func() []string { return groupcontrol.Groups(&c.co.controls) }
+	c.onGroups(all, selected, c.co.cancelExpectation)
+}
+
+// onGroups changes the selected groups in one turn of the loop, and waits for their scripted members.
+func (c *Controls) onGroups(all func() []string, selected func(group string) bool, change func(group string)) {
+	var changed []string
 	c.co.Loop.Do(func() {
-		for _, group := range groupcontrol.Groups(&c.co.controls) {
+		for _, group := range all() {
 			if selected(group) {
-				c.co.cancelExpectation(group)
+				change(group)
+				changed = append(changed, group)
 			}
 		}
 	})
+	for _, group := range changed {
+		c.co.observer.AwaitIdle(group)
+	}
 }
 
 func (co *Groups) cancelExpectation(group string) {
@@ -111,14 +121,9 @@ func (c *Controls) checkLockstep(group string) error {
 
 // EndLockstep ends lockstep for the selected groups.
 func (c *Controls) EndLockstep(selected func(group string) bool) {
-	defer c.co.observer.AwaitIdle()
-	c.co.Loop.Do(func() {
-		for _, group := range c.co.LockstepGroups() {
-			if selected(group) {
-				c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
-				delete(c.co.lockstep, group)
-			}
-		}
+	c.onGroups(c.co.LockstepGroups, selected, func(group string) {
+		c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
+		delete(c.co.lockstep, group)
 	})
 }
 

@@ -20,14 +20,14 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 	co := c.co
 	if size != AnySize {
 		wait := &members.Wait{Size: size}
-		c.prepareWait(func() bool {
+		c.prepareWait(group, func() bool {
 			g := co.clients.Group(group)
 			g.BeginWait(time.Now(), wait)
 			return g.InLockstep()
 		})
 		defer co.Loop.Do(func() { co.clients.Group(group).EndWait(wait) })
 	}
-	c.prepareWait(func() bool { return c.promptFenced(group) })
+	c.prepareWait(group, func() bool { return c.promptFenced(group) })
 	var unsupported error
 	err := co.Loop.Await(ctx, func() bool {
 		g := co.clients.Group(group)
@@ -45,9 +45,9 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 
 // prepareWait runs a step on the loop. If the step may have made scripted members act, it waits for
 // them. Otherwise the wait could pass before their last request, which would race with the next call.
-func (c *Controls) prepareWait(step func() (membersAct bool)) {
+func (c *Controls) prepareWait(group string, step func() (membersAct bool)) {
 	if membersAct, _ := eventloop.Call(c.co.Loop, step); membersAct {
-		c.co.observer.AwaitIdle()
+		c.co.observer.AwaitIdle(group)
 	}
 }
 

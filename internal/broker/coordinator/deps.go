@@ -52,8 +52,8 @@ type Observer interface {
 	BeforeTimers(now time.Time, s *groups.Shard)
 	// Prompt makes a scripted member send a heartbeat.
 	Prompt(*members.Client)
-	// AwaitIdle waits until the members have reacted to a control call.
-	AwaitIdle()
+	// AwaitIdle waits until the members have reacted to a control of a group.
+	AwaitIdle(group string)
 }
 
 // New returns both coordinators, subscribed to the store. Call Groups.Attach before the

@@ -28,8 +28,10 @@ func (in *Injector) NewGate(name string) *Gate {
 }
 
 // Open releases the waiting requests and lets all later ones pass.
+// The caller must then wait for the scripted members.
 func (g *Gate) Open() {
 	g.mu.Lock()
+	defer g.mu.Unlock()
 	if !g.done {
 		g.done = true
 		for _, f := range g.ordered {
@@ -37,8 +39,6 @@ func (g *Gate) Open() {
 		}
 		close(g.open)
 	}
-	g.mu.Unlock()
-	g.in.Scripts.AwaitIdle()
 }
 
 // Waiting returns the requests that are blocked at the gate, except those that were discarded.

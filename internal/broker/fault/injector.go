@@ -45,10 +45,10 @@ type ShareSessionIndex interface {
 
 // MemberDriver runs the group members that have no connection.
 type MemberDriver interface {
-	// Resumed is called on the loop after a pause has ended.
-	Resumed()
-	// AwaitIdle waits until the members have reacted.
-	AwaitIdle()
+	// Resumed is called on the loop after a scope's pause has ended.
+	Resumed(scope string)
+	// AwaitIdle waits until the members have reacted to a scope's call.
+	AwaitIdle(scope string)
 }
 
 // Injector holds the fault rules and pauses of a cluster.

@@ -168,7 +168,7 @@ func isolatedText(client string) string {
 // name, because the member may have a different client by now.
 func (in *Injector) Resume(client, group, called string) error {
 	asked := memberName{group, called}
-	if !in.endPauses(func(p *pause) bool { return !p.isolation && (p.client == client || p.asked == asked) }) {
+	if !in.endPauses(journal.ScopeOf(client), func(p *pause) bool { return !p.isolation && (p.client == client || p.asked == asked) }) {
 		now := "nobody is"
 		if all := in.Disturbances(journal.ScopeOf(group)); len(all) > 0 {
 			now = strings.Join(all, "; ")
@@ -195,22 +195,26 @@ func (in *Injector) Disturbances(scope string) (all []string) {
 }
 
 // LiftPauses ends all pauses and isolations.
-func (in *Injector) LiftPauses() { in.endPauses(func(*pause) bool { return true }) }
+func (in *Injector) LiftPauses() { in.endPauses("", func(*pause) bool { return true }) }
 
-// endPauses ends the pauses that match, and reports whether there were any.
-func (in *Injector) endPauses(match func(*pause) bool) bool {
+// endPauses ends a scope's pauses that match, and reports whether there were any.
+func (in *Injector) endPauses(scope string, match func(*pause) bool) bool {
 	removed := in.pauses.remove(match)
+	if slices.ContainsFunc(removed, func(p *pause) bool { return p.client == "" }) {
+		scope = "" // an isolation of all clients has reached every scope
+	}
 	in.Loop.Do(func() {
 		for _, p := range removed {
 			in.Journal.Record(journal.EventResumed, p.client, "end of the "+p.gate.Name)
 		}
 		in.noteReconnects(removed)
-		in.Scripts.Resumed()
+		in.Scripts.Resumed(scope)
 	})
-	in.Scripts.AwaitIdle() // their new requests must not race with those that the gates release
+	in.Scripts.AwaitIdle(scope) // their new requests must not race with those that the gates release
 	for _, p := range removed {
 		in.warnIfUnused(p)
 		p.gate.Open()
+		in.Scripts.AwaitIdle(scope)
 	}
 	return len(removed) > 0
 }
@@ -261,7 +265,7 @@ func (in *Injector) Heal(scope string, broker int32) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
-	if !in.endPauses(func(p *pause) bool { return p.isolation && p.broker == broker && strings.HasPrefix(p.scope, scope) }) {
+	if !in.endPauses(scope, func(p *pause) bool { return p.isolation && p.broker == broker && strings.HasPrefix(p.scope, scope) }) {
 		return fmt.Errorf("broker %d is not isolated", broker)
 	}
 	return nil

@@ -17,6 +17,12 @@ func (m *Snapshot) VisibleTopics(scope string) []string {
 	return slices.DeleteFunc(slices.Clone(m.TopicNames()), func(name string) bool { return !journal.Visible(scope, name) })
 }
 
+// LooksSameTo reports whether the brokers and a scope's visible topics are those of another snapshot.
+func (m *Snapshot) LooksSameTo(scope string, other *Snapshot) bool {
+	isSame := func(a, b string) bool { return m.Topic(a) == other.Topic(b) }
+	return slices.Equal(m.Brokers, other.Brokers) && slices.EqualFunc(m.VisibleTopics(scope), other.VisibleTopics(scope), isSame)
+}
+
 // TopicsText lists the existing topics.
 func (m *Snapshot) TopicsText(scope string) string {
 	names, more := display.First(m.VisibleTopics(scope))

@@ -54,7 +54,7 @@ func (s *Member) Do(change func(*Member)) error {
 	if !ok {
 		return eventloop.ErrClosed
 	}
-	s.driver.AwaitIdle()
+	s.driver.AwaitIdle(s.group)
 	return nil
 }
 
@@ -138,7 +138,7 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		if s.spec.ByHand {
 			return resp, s.Do(func(s *Member) { s.take(resp) })
 		}
-		s.driver.AwaitIdle() // other members may have to react
+		s.driver.AwaitIdle(s.group) // other members may have to react
 		return resp, nil
 	case <-done:
 		return nil, fmt.Errorf("%s of %q for group %q got no response in time", r.Key, s.spec.Client, s.group)
@@ -148,8 +148,8 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 // AwaitReactions is the stage between fault injection and the handler. A request from Ask does not
 // take turns, so the rules act on its response only after the other members have reacted to it.
 func (dr *Driver) AwaitReactions(r *transport.Request, next transport.Handler) (protocol.Response, error) {
-	if r.Peer.(*peer).awaitsReactions {
-		defer dr.AwaitIdle()
+	if p := r.Peer.(*peer); p.awaitsReactions {
+		defer dr.AwaitIdle(p.s.group)
 	}
 	return next(r)
 }

@@ -38,10 +38,14 @@ type Faults interface {
 }
 
 // NewDriver returns a driver without members. Call Attach before adding one.
-func NewDriver(d Deps) *Driver { return &Driver{Deps: d, byGroup: map[string][]*Member{}} }
+func NewDriver(d Deps) *Driver {
+	return &Driver{Deps: d, byGroup: map[string][]*Member{}, queues: map[string]*requestQueue{}}
+}
 
 // Attach sets the faults, and the handler for requests that cannot run on the loop.
-func (dr *Driver) Attach(f Faults, h transport.Handler) { dr.faults, dr.handle = f, h }
+func (dr *Driver) Attach(f Faults, h transport.Handler) {
+	dr.faults, dr.handle, dr.topics = f, h, dr.Meta.Load()
+}
 
 // InFlight describes the requests that have no response yet. It runs on the loop.
 func (dr *Driver) InFlight() (busy []string) {
@@ -59,17 +63,19 @@ func (dr *Driver) InFlight() (busy []string) {
 const idleTimeout = 2 * time.Second
 
 // AwaitIdle waits until the scripted members have done everything that needs no time to pass. It
-// must not be called on the loop.
-func (dr *Driver) AwaitIdle() {
+// does not wait for the hooks of other scopes than that of name, which is a group or a scope's prefix.
+// It must not be called on the loop.
+func (dr *Driver) AwaitIdle(name string) {
+	scope := journal.ScopeOf(name)
 	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
 	defer cancel()
 	blocksRequests := eventloop.HasTurn() // its own request and all others wait for the caller
 	err := dr.Loop.Await(ctx, func() bool {
-		isBusy := !blocksRequests && dr.requests.busy.Load() > 0
+		isBusy := !blocksRequests && dr.hasBusyQueue(scope)
 		return len(dr.ready) == 0 && dr.Groups.Flushed() && !isBusy && !dr.Loop.Due(dr.Clock.Now())
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		dr.Journal.NoteTimeLimit("a call continues", idleTimeout, "scripted members are still reacting")
+		dr.Journal.NoteTimeLimitIn(scope, "a call continues", idleTimeout, "scripted members are still reacting")
 	}
 }
 
@@ -79,11 +85,12 @@ type Driver struct {
 	faults Faults
 	handle transport.Handler
 
-	added    int
-	byGroup  map[string][]*Member // the members that have not left, in the order of Add
-	ready    []*Member
-	waiting  []*Member // the members that wait for their retryAt
-	requests requestQueue
+	added   int
+	byGroup map[string][]*Member // the members that have not left, in the order of Add
+	ready   []*Member
+	waiting []*Member                // the members that wait for their retryAt
+	queues  map[string]*requestQueue // by scope
+	topics  *metadata.Snapshot       // at the latest TopicsChanged
 }
 
 // Stopped describes the group's scripted members that have stopped, and why.
@@ -124,7 +131,7 @@ func (dr *Driver) Add(group string, specs []Spec) ([]*Member, error) {
 	if err != nil {
 		return nil, err
 	}
-	dr.AwaitIdle()
+	dr.AwaitIdle(group)
 	return list, nil
 }
 
@@ -184,9 +191,15 @@ func (dr *Driver) notify(s *Member) {
 	dr.wake(s)
 }
 
-// TopicsChanged notifies the members of a new metadata snapshot.
+// TopicsChanged notifies the members of a new metadata snapshot. It omits those of a scope if only the
+// topics of other scopes have changed, because their rules would count the heartbeats.
 func (dr *Driver) TopicsChanged() {
+	before, now := dr.topics, dr.Meta.Load()
+	dr.topics = now
 	for _, group := range sorted.Keys(dr.byGroup) {
+		if scope := journal.ScopeOf(group); scope != "" && now.LooksSameTo(scope, before) {
+			continue
+		}
 		for _, s := range dr.byGroup[group] {
 			if s.spec.Consumer {
 				dr.notify(s)
@@ -197,9 +210,12 @@ func (dr *Driver) TopicsChanged() {
 	}
 }
 
-// Resumed wakes all members, because a pause has ended.
-func (dr *Driver) Resumed() {
+// Resumed wakes the members that a scope may have paused, because a pause has ended.
+func (dr *Driver) Resumed(scope string) {
 	for _, group := range sorted.Keys(dr.byGroup) {
+		if !journal.Visible(scope, group) {
+			continue
+		}
 		for _, s := range dr.byGroup[group] {
 			dr.notify(s)
 		}

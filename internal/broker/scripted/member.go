@@ -140,7 +140,7 @@ func (s *Member) send(req kmsg.Request) {
 	r := s.request(req)
 	if !s.spec.Guest {
 		if s.driver.faults.MayApply(r) {
-			s.driver.requests.enqueue(r.Peer.(*peer))
+			s.driver.enqueue(r.Peer.(*peer))
 			return
 		}
 		r.Record()

@@ -1,7 +1,6 @@
 package scripted
 
 import (
-	"sync"
 	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,22 +22,34 @@ type peer struct {
 	awaitsReactions bool // see Driver.AwaitReactions
 
 	// These fields are used only if the request takes turns.
-	started bool
-	turn    chan struct{} // capacity 1: the request may run
-	yielded chan struct{} // capacity 1: the request has finished or blocked
-	parked  atomic.Bool
+	queue    *requestQueue
+	started  bool
+	isInHook bool
+	turn     chan struct{} // capacity 1: the request may run
+	yielded  chan struct{} // capacity 1: the request has finished or blocked
+	parked   atomic.Bool
 }
 
 func (p *peer) Client() *members.Client         { return &p.s.client }
 func (p *peer) Done() <-chan struct{}           { return p.s.driver.Runner.Done() }
 func (p *peer) ReadAhead() chan transport.Frame { return nil }
-func (p *peer) Continues()                      {}
 func (p *peer) Ordered() bool                   { return p.turn != nil }
 
-// Waits has no state to record, because Park tells the driver that the request is idle.
-func (p *peer) Waits(_ transport.Reason, until <-chan struct{}) {
-	if until != nil { // the member may have become unreachable
+// Waits records only a hook. In the other waits, Park tells the driver that the request is idle.
+func (p *peer) Waits(reason transport.Reason, until <-chan struct{}) {
+	if p.Ordered() && reason.IsCallback() {
+		p.isInHook = true
+		p.queue.isInHook.Store(true)
+	}
+	if until != nil || reason.IsCallback() { // the member may have become unreachable
 		p.s.driver.Loop.Notify()
+	}
+}
+
+func (p *peer) Continues() {
+	if p.isInHook { // after another wait, the request may not have the turn
+		p.isInHook = false
+		p.queue.isInHook.Store(false)
 	}
 }
 
@@ -46,7 +57,7 @@ func (p *peer) Park() func() {
 	if !p.Ordered() || !p.parked.CompareAndSwap(false, true) {
 		return func() {}
 	}
-	p.s.driver.requests.busy.Add(-1)
+	p.queue.busy.Add(-1)
 	eventloop.Signal(p.yielded)
 	p.s.driver.Loop.Notify()
 	return func() {
@@ -60,7 +71,7 @@ func (p *peer) Park() func() {
 
 func (p *peer) Wake() {
 	if p.parked.CompareAndSwap(true, false) {
-		p.s.driver.requests.add(p)
+		p.queue.add(p)
 	}
 }
 
@@ -70,7 +81,7 @@ func (p *peer) run() {
 	result, err := dr.handle(p.r)
 	failed := eventloop.Catch(func() {
 		dr.Loop.Do(func() {
-			defer dr.requests.busy.Add(-1)
+			defer dr.finish(p.queue)
 			if resp, ok := result.(kmsg.Response); ok && err == nil {
 				p.s.receive(resp)
 			} else {
@@ -83,58 +94,4 @@ func (p *peer) run() {
 		dr.Runner.Bug("the response to a scripted member's %s: %v", p.r.Key, failed.Value)
 	}
 	eventloop.Signal(p.yielded)
-}
-
-// requestQueue runs scripted requests one at a time.
-type requestQueue struct {
-	busy    atomic.Int32 // requests that are queued or running
-	mu      sync.Mutex
-	queue   []*peer
-	running bool
-}
-
-// enqueue queues a new request. It runs on the loop.
-func (q *requestQueue) enqueue(p *peer) {
-	p.turn, p.yielded = make(chan struct{}, 1), make(chan struct{}, 1)
-	q.add(p)
-}
-
-func (q *requestQueue) add(p *peer) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.busy.Add(1)
-	q.queue = append(q.queue, p)
-	if !q.running {
-		q.running = p.s.driver.Runner.Go(q.run)
-	}
-}
-
-func (q *requestQueue) run() {
-	for {
-		q.mu.Lock()
-		if len(q.queue) == 0 {
-			q.running = false
-			q.mu.Unlock()
-			return
-		}
-		p := q.queue[0]
-		q.queue = q.queue[1:]
-		q.mu.Unlock()
-		// Wait for the end of the loop's turn. It may still ask whether a rule applies to the requests
-		// of other members, and this request can use that rule up.
-		p.s.driver.Loop.Do(func() {})
-		if p.started {
-			p.turn <- struct{}{}
-		} else {
-			p.started = true
-			if !p.s.driver.Runner.Go(p.run) {
-				return
-			}
-		}
-		select {
-		case <-p.yielded:
-		case <-p.Done():
-			return
-		}
-	}
 }

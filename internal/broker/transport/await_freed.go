@@ -45,7 +45,7 @@ func (c *Conn) isFreed() (isFreed bool, rests uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case s.isGone || s.reason.isCallback():
+	case s.isGone || s.reason.IsCallback():
 		return false, s.rests
 	case s.isClosed:
 		return true, s.rests

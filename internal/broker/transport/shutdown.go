@@ -30,7 +30,7 @@ func (n *Server) BeginShutdown() *Shutdown {
 	s := &Shutdown{server: n, wasWaiting: map[*Conn]bool{}}
 	for _, c := range n.Connections() {
 		_, reason := c.activity()
-		s.wasWaiting[c] = reason != notWaiting && !reason.isCallback()
+		s.wasWaiting[c] = reason != notWaiting && !reason.IsCallback()
 	}
 	return s
 }
@@ -102,7 +102,7 @@ func (s *Shutdown) owesResponse(c *Conn) bool {
 	reason := state.waitsFor()
 	isAdvancing := reason == notWaiting
 	switch {
-	case reason.isCallback() && s.wasWaiting[c]: // the stop has ended its wait
+	case reason.IsCallback() && s.wasWaiting[c]: // the stop has ended its wait
 		isAdvancing = true
 	case reason == ForResponseHook:
 		// If a hook stops the broker, a running hook is the caller itself or may wait for it, as in

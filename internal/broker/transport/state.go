@@ -37,7 +37,8 @@ const (
 	ForClient       // to read its responses
 )
 
-func (r Reason) isCallback() bool { return r == ForCallback || r == ForResponseHook }
+// IsCallback reports whether the request waits for a user's function.
+func (r Reason) IsCallback() bool { return r == ForCallback || r == ForResponseHook }
 
 // connState is what a connection is doing.
 //
@@ -106,7 +107,7 @@ func (s *connState) beginWait(reason Reason, until <-chan struct{}) {
 	s.reason, s.until = reason, until
 	switch {
 	case s.isReleased():
-	case reason.isCallback(): // it normally returns at once, so later controls still wait for the request
+	case reason.IsCallback(): // it normally returns at once, so later controls still wait for the request
 		s.rests++
 	default:
 		s.endFreed()
