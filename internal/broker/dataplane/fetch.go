@@ -203,7 +203,7 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 	if wantsSession && !f.h.Meta.Guard.MayCache(len(list)*cachedPartitionBytes) {
 		kind = fetchsession.Sessionless // as when the cache is full
 	}
-	opening := &openSession{disconnected: f.r.Peer.Done()}
+	opening := &openSession{scope: f.r.Session.Scope(), disconnected: f.r.Peer.Done()}
 	if kind == fetchsession.Full {
 		opening.used = f.h.sessionUses.Add(1)
 		defer f.announce(opening, list)()

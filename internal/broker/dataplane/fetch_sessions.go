@@ -37,6 +37,8 @@ type sessionShard struct {
 // openSession holds a session's lock and its pending changes. It is stored in
 // fetchsession.Session.Holder.
 type openSession struct {
+	scope string // the prefix of its client's scope; it never changes
+
 	mu     sync.Mutex
 	s      *fetchsession.Session // nil until the response to the full fetch
 	inbox  inbox
@@ -172,7 +174,7 @@ func (f *fetchSessions) removed(s *fetchsession.Session, why string) {
 
 // record adds an event about a session to the history.
 func (f *fetchSessions) record(kind model.EventKind, s *fetchsession.Session, why string) {
-	f.h.Journal.Post(model.Event{
+	f.h.Journal.PostIn(s.Holder.(*openSession).scope, model.Event{
 		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.broker, s.ID(), why),
 	})
 }

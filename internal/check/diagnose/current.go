@@ -16,7 +16,7 @@ func (c Cluster) currentFindings() (all []Finding) {
 	var ids []string
 	c.Broker.Loop.Inspect(func() { ids = c.Broker.Groups.IDs() })
 	for _, id := range ids {
-		if len(all) < maxFindings {
+		if len(all) < maxFindings && c.isVisible(id) {
 			all = append(all, c.Group(id).findings()...)
 		}
 	}

@@ -78,11 +78,11 @@ func (m *Monitor) remember(f Finding) {
 
 func (m *Monitor) readEvents(c Cluster) {
 	for _, _, end := c.Broker.Journal.Events(m.next, 0); m.next < end; {
-		events, first, _ := c.Broker.Journal.Events(m.next, eventPage)
-		if len(events) == 0 {
+		events, next := c.Broker.Journal.EventsVisibleTo(c.Scope, m.next, eventPage)
+		if next <= m.next { // the history was cleared meanwhile
 			return
 		}
-		m.next = first + int64(len(events))
+		m.next = next
 		for _, e := range events {
 			if f := c.eventFinding(e); f.Kind != "" {
 				m.remember(f)
@@ -127,7 +127,7 @@ func (m *Monitor) readBatches(c Cluster) {
 	batches := c.Broker.Journal.RejectedBatches()
 	for _, name := range sorted.Keys(batches) {
 		r, topic := batches[name], c.Broker.Meta.Load().Topic(name)
-		if r == m.batches[name] || topic == nil || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
+		if r == m.batches[name] || topic == nil || !c.isVisible(name) || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
 			continue
 		}
 		f := Finding{Kind: RejectedRequest, Topic: name, ClientID: r.Client}
