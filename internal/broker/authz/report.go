@@ -51,7 +51,7 @@ func (a *Authorizer) reportChange(added, removed []acl.ACL) {
 			a.journal.RecordAbout(scopeOf(one), kind, bounded(one).String())
 		}
 		if more := len(acls) - maxReported; more > 0 {
-			a.journal.Record(kind, "", fmt.Sprintf("%d more", more))
+			a.journal.RecordAbout(scopeOf(acls[maxReported]), kind, fmt.Sprintf("%d more", more))
 		}
 	}
 	report(journal.EventACLCreated, added)
