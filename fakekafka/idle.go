@@ -94,7 +94,8 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 //
 // AwaitIdle cannot see inside a client. Flush producers that buffer records, and wait for the group
 // of an unsupervised client that has only just started. Written bytes are tracked with
-// [InMemoryNetwork] and over loopback. Those from another host or a container can be missed.
+// [InMemoryNetwork] and over loopback. Those from another host or a container can be missed. A scope
+// does not wait for a connection that a hook of another scope blocks.
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
 	k.skipIfReal(tb)
