@@ -24,9 +24,9 @@ type tenant struct {
 
 const tenantClient = "worker"
 
-func newTenant(t *testing.T, k *fk.Cluster, supervised bool) *tenant {
+func newTenant(t *testing.T, k *fk.Cluster, supervised bool, opts ...fk.Option) *tenant {
 	s := &tenant{failures: faketb.New(t)}
-	s.Cluster = k.Scope(s.failures, fk.Topic("o", 1))
+	s.Cluster = k.Scope(s.failures, append(opts, fk.Topic("o", 1))...)
 	t.Cleanup(func() { require.Empty(t, s.failures.End()) })
 	if supervised {
 		s.app = s.Go(tenantClient, func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
