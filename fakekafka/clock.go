@@ -100,7 +100,8 @@ func (k *Cluster) FastForward(d time.Duration) error {
 	skipped := d
 	if err != nil {
 		clock := k.embeddedNow().Clock
-		if skipped = clock.SkippedBefore(k.Now()) - clock.SkippedBefore(from); skipped <= 0 {
+		skipped = clock.SkippedBefore(k.Now()) - clock.SkippedBefore(from)
+		if skipped <= 0 {
 			return k.reportError(call, err)
 		}
 		err = fmt.Errorf("%w; the clock has already moved by %s", err, skipped.Round(time.Millisecond))

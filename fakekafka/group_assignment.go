@@ -76,7 +76,8 @@ func (g *Group) matches(want Assignment, s GroupState) (bool, string) {
 	candidates := membersByName(s)
 	for _, name := range want.members() {
 		named := s
-		if named.Members = candidates[name]; named.Members == nil {
+		named.Members = candidates[name]
+		if named.Members == nil {
 			named.Members = candidates[display.OtherName(g.k.core.Prefix, name)]
 		}
 		if !diagnose.HasMember(named, name) {

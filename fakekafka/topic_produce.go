@@ -86,7 +86,8 @@ func (t *TopicHandle) produce(records []Record) (err error) {
 	}
 	batches := make(map[int32][][]byte, len(byPartition))
 	for _, p := range sorted.Keys(byPartition) {
-		if batches[p], err = t.k.embeddedNow().Meta.PrepareBatches(t.name, p, byPartition[p]); err != nil {
+		batches[p], err = t.k.embeddedNow().Meta.PrepareBatches(t.name, p, byPartition[p])
+		if err != nil {
 			return err
 		}
 	}

@@ -54,7 +54,8 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		var done bool
 		var blocked *clientWait
 		ok = c.Loop.Do(func() {
-			if done, blocked = c.forwardOnce(target, limit); done {
+			done, blocked = c.forwardOnce(target, limit)
+			if done {
 				c.Txns.NoteOverdue()
 			}
 		})

@@ -55,7 +55,8 @@ func (c *Cluster) RemoveBroker(id int32) error {
 	var shutdown *transport.Shutdown
 	if !c.Loop.Do(func() {
 		var remove func()
-		if remove, err = c.Meta.PlanRemoval(id); err == nil {
+		remove, err = c.Meta.PlanRemoval(id)
+		if err == nil {
 			shutdown = c.beginShutdown(n)
 			remove()
 			shutdown.StopServing()

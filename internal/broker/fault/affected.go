@@ -16,11 +16,10 @@ const maxAffected = 1024
 // affected has the wall-clock time of each client's latest fault.
 type affected struct {
 	mu      sync.Mutex
-	at      map[scopedClient]time.Time
-	cleared time.Time // when at was last full; it stands for the clients that are missing
+	at      map[string]map[string]time.Time // by client ID and scope
+	size    int                             // the number of times in at
+	cleared time.Time                       // when at was last full; it stands for the clients that are missing
 }
-
-type scopedClient struct{ scope, id string }
 
 // LastFault returns when a rule or a pause last acted on a client's request, or the zero time. It
 // ignores requests for records, because a member reaches its coordinator without them. It also ignores
@@ -29,9 +28,9 @@ func (in *Injector) LastFault(scope, client string) time.Time {
 	a := &in.affected
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	id, last := display.Bounded(client), a.cleared
-	for c, at := range a.at {
-		if c.id == id && journal.Visible(scope, c.scope) && at.After(last) {
+	last := a.cleared
+	for other, at := range a.at[display.Bounded(client)] {
+		if journal.Visible(scope, other) && at.After(last) {
 			last = at
 		}
 	}
@@ -44,11 +43,18 @@ func (a *affected) note(r *transport.Request) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if len(a.at) == maxAffected {
-		a.at, a.cleared = nil, time.Now()
+	if a.size == maxAffected {
+		a.at, a.size, a.cleared = nil, 0, time.Now()
 	}
 	if a.at == nil {
-		a.at = map[scopedClient]time.Time{}
+		a.at = map[string]map[string]time.Time{}
 	}
-	a.at[scopedClient{r.Session.Scope(), display.Bounded(r.ClientID)}] = time.Now()
+	id, scope := display.Bounded(r.ClientID), r.Session.Scope()
+	if a.at[id] == nil {
+		a.at[id] = map[string]time.Time{}
+	}
+	if a.at[id][scope].IsZero() {
+		a.size++
+	}
+	a.at[id][scope] = time.Now()
 }

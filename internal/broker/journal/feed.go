@@ -36,7 +36,8 @@ func (h *history) page(from int64, limit int, scope string) (events []model.Even
 		rest := chunk[min(skip, len(chunk)):]
 		skip -= len(chunk) - len(rest)
 		for i := range min(len(rest), left) {
-			if left--; Visible(scope, rest[i].scope) {
+			left--
+			if Visible(scope, rest[i].scope) {
 				events = append(events, rest[i].Event)
 			}
 		}

@@ -34,7 +34,8 @@ func (dr *Driver) enqueue(p *peer) {
 // finish records that a request of the queue has its response. It runs on the loop.
 func (dr *Driver) finish(q *requestQueue) {
 	q.busy.Add(-1)
-	if q.unfinished--; q.unfinished == 0 {
+	q.unfinished--
+	if q.unfinished == 0 {
 		delete(dr.queues, q.scope)
 	}
 }
