@@ -37,6 +37,18 @@ func TestFastForwardNotesOverdueTransactionOnce(t *testing.T) {
 	})
 }
 
+func TestFailureSaysThatATransactionIsOverdue(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		beginRaw(t, k, "worker", "x")
+		wait := func(tb testing.TB) { k.Transaction("x").AwaitState(tb, "CompleteAbort") }
+		k.FastForward(59 * time.Second)
+		require.NotContains(t, failure(t, wait), "has passed")
+		k.FastForward(2 * time.Second)
+		require.Contains(t, failure(t, wait), "its timeout of 1m0s has passed, but the coordinator checks for timeouts every 10s")
+	}, fk.Topic("orders", 1), fk.ManualClock(startTime))
+}
+
 func TestOverdueTransactionIsNotedOnlyInItsScope(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

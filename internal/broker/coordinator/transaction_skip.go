@@ -108,15 +108,19 @@ func (tc *Transactions) NoteOverdue() {
 			a.isNoted = true
 			id := d.TransactionalID
 			tc.aged[id] = a
-			why := fmt.Sprintf("the coordinator checks for timeouts every %s", tc.Meta.Interval(metadata.TxnTimeoutInterval)())
-			if sh.log.UnderMinISR() {
-				why = "the transaction log has too few in-sync replicas"
-			}
 			// Other kinds of event would call Journal.OnChange, and so change how long fetches wait.
 			tc.Journal.RecordAbout(id, journal.EventTransaction,
-				fmt.Sprintf("%s is still Ongoing after its timeout of %s: %s", id, timeoutOf(d), why))
+				fmt.Sprintf("%s is still Ongoing after its timeout of %s: %s", id, timeoutOf(d), tc.whyOverdue(sh)))
 		}
 	})
+}
+
+// whyOverdue explains why a shard has not aborted a transaction whose timeout has passed.
+func (tc *Transactions) whyOverdue(sh *txnShard) string {
+	if sh.log.UnderMinISR() {
+		return "the transaction log has too few in-sync replicas"
+	}
+	return fmt.Sprintf("the coordinator checks for timeouts every %s", tc.Meta.Interval(metadata.TxnTimeoutInterval)())
 }
 
 // AwaitEnds waits until each transaction has ended or its client is blocked, for at most skipGrace.

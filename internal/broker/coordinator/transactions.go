@@ -294,7 +294,11 @@ func (tc *Transactions) OpenTransactions(scope string) (lines []string) {
 					blocked += ", and a group's offsets are pending"
 				}
 			}
-			lines = append(lines, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, max(0, now.Sub(time.UnixMilli(d.StartTimestamp))).Round(time.Millisecond), blocked))
+			line := fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, max(0, now.Sub(time.UnixMilli(d.StartTimestamp))).Round(time.Millisecond), blocked)
+			if a, _ := tc.agingOf(d); d.State == transactions.Ongoing && a.age(now) > timeoutOf(d) {
+				line += fmt.Sprintf("; its timeout of %s has passed, but %s", timeoutOf(d), tc.whyOverdue(sh))
+			}
+			lines = append(lines, line)
 		}
 	})
 	return lines
