@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -13,6 +14,11 @@ import (
 // blockProduce makes a Before hook of owner block each Produce until the test ends.
 func blockProduce(t *testing.T, owner *fk.Cluster) {
 	owner.On(fk.Produce).Before(func(*fk.Call) { <-t.Context().Done() })
+}
+
+func withoutAcks(req *kmsg.ProduceRequest) *kmsg.ProduceRequest {
+	req.Acks = 0
+	return req
 }
 
 func TestCheckWaitsForAHookThatMayDelayItsWrites(t *testing.T) {
@@ -42,6 +48,11 @@ func TestCheckWaitsForAHookThatMayDelayItsWrites(t *testing.T) {
 			req.Topics = append(req.Topics, produceTo(t, s.own.Name("o"), 0).Topics...)
 			c.Send(req)
 		},
+		"a write behind one without acks": func(t *testing.T, s scopes, c *raw) {
+			blockProduce(t, s.other)
+			c.Send(withoutAcks(produceTo(t, s.other.Name("o"), 0)))
+			c.Send(produceTo(t, s.own.Name("o"), 0))
+		},
 		"a client that has written for it": func(t *testing.T, s scopes, c *raw) {
 			c.Do(produceTo(t, s.own.Name("unchecked"), 0))
 			blockProduce(t, s.other)
@@ -61,6 +72,21 @@ func TestCheckWaitsForAHookThatMayDelayItsWrites(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestCheckSkipsTheBacklogOfAnotherScopesClient(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, shared *fk.Cluster) {
+		own, other := shared.Scope(t, fk.Topic("o", 1)), shared.Scope(t, fk.Topic("o", 1))
+		other.On(fk.AnyAPI).Before(func(*fk.Call) { <-t.Context().Done() })
+		producer, plain := dialRaw(t, shared, other.Name("producer")), dialRaw(t, shared, "plain")
+		for range 2 {
+			producer.Send(withoutAcks(produceTo(t, other.Name("o"), 0)))
+			plain.Send(produceTo(t, other.Name("o"), 0))
+		}
+		synctest.Wait()
+		require.Zero(t, timeOf(func() { own.Topic("o").RequireNoMore(t) }))
+	})
 }
 
 // A check that has skipped a connection must wait for it again once the other scope's hook has returned.

@@ -136,3 +136,14 @@ func TestRuleLeavesTheClientsOfOtherScopesAlone(t *testing.T) {
 	require.Zero(t, sibling.Requests(fk.AnyAPI).Count())
 	require.Equal(t, 4, own.Requests(fk.AnyAPI).Count())
 }
+
+func TestScopeSeesAnotherScopesClientThatUsesItsTopicOrGroup(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t)
+	own, other := k.Scope(t, fk.Topic("orders", 1)), k.Scope(t)
+	own.On(fk.Produce).Times(1).Fail(fk.NotEnoughReplicas)
+	c := dialRaw(t, k, other.Name("api"))
+	require.Equal(t, codes{0: fk.NotEnoughReplicas}, producedCodes(c.Do(produceTo(t, own.Name("orders"), 0))))
+	c.Do((&rawMember{group: own.Name("g"), generation: -1}).commit(1))
+	require.Equal(t, 1, own.Requests(fk.OffsetCommit).Group("g").Count())
+}

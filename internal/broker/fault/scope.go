@@ -68,11 +68,11 @@ func (r *Rule) isFrom(client string) bool {
 	return r.Client == "" || r.Client == client || display.OtherName(r.Scope.prefix(), r.Client) == client
 }
 
-// inScope reports whether a request carries any of the scope's names. It is false for the processes
-// and client IDs of other scopes, whose requests name every topic if they list the cluster.
+// inScope reports whether a request carries any of the scope's names. It is false if a process or
+// client ID of another scope only asks about them, because it names every topic if it lists the cluster.
 func (in *Injector) inScope(s *Scope, call *Call) bool {
 	client := call.Session.FullName(call.Client)
-	if !journal.Visible(s.Prefix, client) {
+	if wire.OnlyDescribes(call.Key) && !journal.Visible(s.Prefix, client) {
 		return false
 	}
 	owns := func(name string) bool { return strings.HasPrefix(name, s.Prefix) }
@@ -90,9 +90,9 @@ func (in *Injector) hookOf(rule *Rule, call *Call) *transport.Hook {
 	if rule.Scope == nil {
 		return nil
 	}
-	h := &transport.Hook{Scope: rule.Scope.Prefix}
+	h := &transport.Hook{Scope: rule.Scope.Prefix, Client: call.Session.FullName(call.Client), NoAcks: wire.NoAcks(call.Request)}
 	if call.Key == wire.Produce {
-		in.anyName(call.Session.FullName(call.Client), call.Request, func(name string) bool {
+		in.anyName(h.Client, call.Request, func(name string) bool {
 			h.Written = append(h.Written, strings.Clone(name)) // a check may read it after the request
 			return false
 		})

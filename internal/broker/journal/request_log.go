@@ -76,7 +76,8 @@ func (l *RequestLog) Add(at int64, broker int32, client, scope string, req kmsg.
 	if wire.IsGroupKey(key) || key == wire.FindCoordinator {
 		who.group = display.Bounded(wire.GroupOf(req))
 		// A client of one scope stays in it when it asks about the group of another.
-		if ofGroup := ScopeOf(who.group); strings.HasPrefix(ofGroup, scope) {
+		ofGroup := ScopeOf(who.group)
+		if strings.HasPrefix(ofGroup, scope) || (ofGroup != "" && !wire.OnlyDescribes(key)) {
 			who.scope = ofGroup
 		}
 	}

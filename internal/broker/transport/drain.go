@@ -113,18 +113,22 @@ func (ns *Servers) awaitDrain(ctx context.Context, scope string) (pending []stri
 }
 
 // Pending describes the connections that have not caught up. Use it in a condition of Await.
-// It omits a connection for as long as a hook of another scope blocks it.
+// It omits a connection for as long as a hook of another scope blocks it, unless that could hide a write.
 func (d *Drain) Pending() []string {
 	if !d.flushing.Load() {
 		d.removeCaughtUp()
 	}
 	var pending []string
 	for _, dc := range d.conns {
-		if dc.conn.isInHookOutside(d.scope) {
-			continue
+		text := fmt.Sprintf("broker %d has not processed all that client %q has written", dc.conn.server.ID, dc.conn.ClientID())
+		if h := dc.conn.hookOutside(d.scope); h != nil {
+			if !dc.conn.mayWriteFor(d.scope, h) {
+				continue
+			}
+			text += " (a hook of another scope blocks it, and it may write for this scope too; " +
+				"give each scope its own producer, as an instance or with a client ID from Name)"
 		}
-		pending = append(pending, fmt.Sprintf("broker %d has not processed all that client %q has written",
-			dc.conn.server.ID, dc.conn.ClientID()))
+		pending = append(pending, text)
 	}
 	sorted.Sort(pending)
 	return slices.Compact(pending)

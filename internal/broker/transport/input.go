@@ -129,6 +129,13 @@ func (in *input) drained() bool {
 	return !in.buffered && !in.source.readable()
 }
 
+// hasBacklog reports whether the client has written anything after the current request.
+func (in *input) hasBacklog() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.undispatched.Load() > 0 || in.source.readable()
+}
+
 // inUse reports whether a request is arriving or being handled.
 func (in *input) inUse() bool {
 	in.mu.Lock()

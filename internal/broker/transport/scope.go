@@ -43,20 +43,28 @@ func (s *Session) SetScope(scope string) {
 // Hook describes a rule's function that runs for a session's request.
 type Hook struct {
 	Scope   string   // the prefix of the rule's scope, or ""
+	Client  string   // the full name of the request's client
+	NoAcks  bool     // the request is a Produce with acks=0
 	Written []string // the request's names, if it is a Produce
 }
 
 // SetHook records the hook that is about to run, or nil after it has returned.
 func (s *Session) SetHook(h *Hook) { concurrent.Store(&s.hook, h) }
 
-// isInHookOutside reports whether a hook of another scope blocks the session, and nothing suggests
-// that it writes for this scope too. A client that scopes share can do that in the same request, or
-// in an unread one.
-func (s *Session) isInHookOutside(scope string) bool {
-	h := concurrent.Load(&s.hook)
-	if h == nil || journal.Visible(scope, h.Scope) {
-		return false
+// hookOutside returns the hook that blocks the session, if it belongs to another scope.
+func (s *Session) hookOutside(scope string) *Hook {
+	if h := concurrent.Load(&s.hook); h != nil && !journal.Visible(scope, h.Scope) {
+		return h
 	}
-	writesNow := slices.ContainsFunc(h.Written, func(name string) bool { return strings.HasPrefix(name, scope) })
-	return !writesNow && !s.Requests.Has(journal.RequestQuery{Key: wire.Produce, Scope: scope})
+	return nil
+}
+
+// mayWriteFor reports whether there is a sign that a hook delays a write for a scope.
+func (c *Conn) mayWriteFor(scope string, h *Hook) bool {
+	if slices.ContainsFunc(h.Written, func(name string) bool { return strings.HasPrefix(name, scope) }) {
+		return true
+	}
+	// After a write with acks=0, kafka-go's default transport gives the connection to any other writer.
+	mayBeShared := (h.NoAcks && journal.Visible(scope, h.Client)) || c.Requests.Has(journal.RequestQuery{Key: wire.Produce, Scope: scope})
+	return mayBeShared && c.input.hasBacklog()
 }

@@ -104,3 +104,14 @@ func Features() []Feature {
 		{"transaction.version", 0, 2, 2},
 	}
 }
+
+// OnlyDescribes reports whether an API reads the state of topics, groups or transactions, but no records.
+func OnlyDescribes(k Key) bool {
+	switch k {
+	case Metadata, DescribeTopicPartitions, DescribeConfigs, DescribeLogDirs, DescribeProducers, ListOffsets, ListPartitionReassignments,
+		FindCoordinator, OffsetFetch, DescribeGroups, ConsumerGroupDescribe, ShareGroupDescribe, StreamsGroupDescribe,
+		DescribeShareGroupOffsets, DescribeTransactions:
+		return true
+	}
+	return false
+}
