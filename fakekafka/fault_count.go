@@ -13,7 +13,7 @@ func (f *FaultRule) Count() int {
 	return f.rule.Acted()
 }
 
-// Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts when it matches,
+// Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts when it arrives,
 // so its hook may still be running and its response may not have been sent.
 func (f *FaultRule) Counted(ctx context.Context, n int) error {
 	what := fmt.Sprintf("%s to act on %s", f.name, count(n, "request"))

@@ -62,6 +62,17 @@ func (r *Rule) uncount() {
 	r.acted--
 }
 
+// noteRejection records that a Fail rule has kept a request from taking effect, although another rule has
+// hidden its error. The rule is then not unused.
+func (r *Rule) noteRejection() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.hasRejected = true
+}
+
+// isUnused reports whether the rule must fail its test. It requires r.mu.
+func (r *Rule) isUnused() bool { return !r.Internal && !r.Optional && r.acted == 0 && !r.hasRejected }
+
 // retryCounter detects a client that a rule keeps failing forever.
 type retryCounter struct {
 	acts  map[string]int // by client; limited to endlessClients, because clients choose their IDs

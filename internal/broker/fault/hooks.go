@@ -74,7 +74,7 @@ func (w *ruleRun) offer(rule *Rule) {
 	}
 	c := &claim{rule: rule, effect: responds}
 	if resp == nil {
-		c.effect = closes
+		c.effect = givesNoResponse
 	}
 	if (resp != nil && !w.usable(rule, resp)) || !w.outcome.add(c) {
 		return

@@ -5,7 +5,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // This file matches a rule's Topic, Partition and Group against the resources of a request.
@@ -53,34 +52,4 @@ func (in *Injector) topicOf(e *protocol.Resource) *metadata.Topic {
 		return in.Meta.Load().TopicByID(e.ID)
 	}
 	return in.Meta.Load().Topic(e.Topic)
-}
-
-// entriesOf returns the entries that can have their own result in the response to a request. The first
-// inSession of them are those of its session, which the request may list too.
-func (in *Injector) entriesOf(r *transport.Request) (entries []protocol.Resource, inSession int) {
-	if incremental(r.Body) {
-		var isValid bool
-		switch req := r.Body.(type) {
-		case *kmsg.FetchRequest:
-			entries, isValid = in.Data.SessionPartitions(r.NodeID, req)
-		case *kmsg.ShareFetchRequest:
-			entries, isValid = in.Shares.SessionPartitions(r.NodeID, req)
-		}
-		if !isValid { // the response has only the session's error
-			return nil, 0
-		}
-	}
-	inSession = len(entries)
-	protocol.Filter(r.Body, false, func(e *protocol.Resource) bool {
-		topic := in.topicOf(e)
-		if topic == nil || !listsOnlyTopics(r.Body) {
-			entries = append(entries, *e)
-			return false
-		}
-		for i := range topic.Partitions {
-			entries = append(entries, protocol.Resource{OfTopic: true, Topic: e.Topic, ID: e.ID, OfPartition: true, Partition: int32(i)})
-		}
-		return false
-	})
-	return entries, inSession
 }

@@ -14,31 +14,50 @@ import (
 // them. It gets errors for different partitions in one response, but no error on a closed
 // connection. This file decides which claims take effect, and counts only those.
 
-// An effect is what a claim does to the entries that it covers. Of the effects up to closes, a later
-// one replaces an earlier one.
+// An effect is what a claim does to the entries that it covers.
 type effect int
 
 const (
+	// These apply in place of the broker. If several cover an entry, the greatest one wins, and the
+	// first rule wins among equal ones.
 	failsPartition effect = iota + 1 // within a topic; see failsWithinTopic
 	failsEntry
-	failsRequest
-	responds // a hook takes the broker's place
-	closes   // or leaves the request without a response
+	failsAboveEntries // see hidesEntries
+	responds          // with a hook's response
+	givesNoResponse   // Drop, or a Handle that swallows the request
 
-	// These two need an entry that the broker or a hook has handled.
+	// These apply to the response of a request that has been handled.
 	failsReply
 	losesReply
 )
+
+func (e effect) needsHandling() bool { return e >= failsReply }
 
 // A claim is the outcome that a rule gives to a request.
 type claim struct {
 	rule   *Rule
 	effect effect
-	// takesEffect is false if the other claims keep this one from the client. It is then not counted.
-	takesEffect bool
+
+	takesEffect bool // the other claims let the client receive it
+	isCounted   bool
 
 	covered   []int        // indexes of outcome.entries
 	coveredIn kmsg.Request // the request that covered is valid for
+}
+
+// isLasting reports whether the claim's rule has no Times. Such a rule describes a state of the broker,
+// such as a topic that rejects all writes, and not one fault.
+func (c *claim) isLasting() bool { return c.rule.Times == 0 }
+
+// isFulfilledBy reports whether the outcome of another claim counts for this one too.
+func (c *claim) isFulfilledBy(other *claim) bool {
+	if c == other {
+		return true
+	}
+	if other == nil || c.effect != other.effect || (!c.isLasting() && !other.isLasting()) {
+		return false
+	}
+	return c.effect == losesReply || (c.effect == failsReply && *c.rule.Action.Fail == *other.rule.Action.Fail)
 }
 
 // outcome holds the claims on one request, in the order of their rules.
@@ -49,7 +68,7 @@ type outcome struct {
 
 	entries   []protocol.Resource
 	inSession int          // see Injector.entriesOf
-	entriesOf kmsg.Request // an Edit rule can replace the request
+	listedIn  kmsg.Request // the request that entries is valid for; an Edit rule can replace it
 }
 
 // claimOf returns a rule's claim, or nil if the rule only observes, edits, holds or delays.
@@ -57,7 +76,7 @@ func (o *outcome) claimOf(rule *Rule) *claim {
 	var e effect
 	switch a := &rule.Action; {
 	case a.Drop:
-		e = closes
+		e = givesNoResponse
 	case a.LoseReply:
 		e = losesReply
 	case a.Reply != nil, a.Handle != nil:
@@ -66,8 +85,8 @@ func (o *outcome) claimOf(rule *Rule) *claim {
 		return nil
 	case failsAfterHandling(a, o.r.Key):
 		e = failsReply
-	case protocol.FailsRequest(o.r.Body, *a.Fail):
-		e = failsRequest
+	case hidesEntries(rule, o.r):
+		e = failsAboveEntries
 	case failsWithinTopic(rule, o.r.Body):
 		e = failsPartition
 	default:
@@ -76,25 +95,22 @@ func (o *outcome) claimOf(rule *Rule) *claim {
 	return &claim{rule: rule, effect: e}
 }
 
-// mustWait reports whether a rule has to leave this request to the earlier rules.
-//
-// A rule without Times describes a lasting state, such as a topic that rejects all writes. It keeps
-// no later rule waiting, because that rule might never act. It waits only if it would undo an earlier
-// rule, so it still rejects its part of a request whose response is lost.
+// mustWait reports whether a rule has to leave this request to the earlier rules. That is so if it would
+// hide the outcome of a rule with Times, or if it has Times and its own outcome would be hidden.
 func (o *outcome) mustWait(c *claim) bool {
 	if o.failsNothingNew(c) {
 		return true
 	}
-	if c.rule.Action.Handle != nil && c.rule.Times == 0 { // its function may only observe
+	if c.rule.Action.Handle != nil && c.isLasting() { // its function may only observe
 		return false
 	}
-	takesEffect := o.resolve(append(o.claims, c))
-	for i, earlier := range o.claims {
-		if earlier.rule.Times > 0 && !takesEffect[i] {
+	claims := append(o.claims, c)
+	for i, takesEffect := range o.resolve(claims) {
+		if !takesEffect && !claims[i].isLasting() {
 			return true
 		}
 	}
-	return c.rule.Times > 0 && !takesEffect[len(o.claims)]
+	return false
 }
 
 // failsNothingNew reports whether a claim is an error for partitions of a session, but covers none
@@ -114,32 +130,60 @@ func (o *outcome) failsNothingNew(c *claim) bool {
 	return !slices.ContainsFunc(o.coveredBy(c), func(i int) bool { return !isFailed[i] })
 }
 
-// add adds a claim, and corrects the counts of all rules. It returns false if concurrent requests
-// have used up the claim's rule.
+// add adds a claim. It returns false if concurrent requests have used up the claim's rule.
+//
+// A claim is counted at once, unless it is lasting and a later rule could still hide it. The caller
+// must then call count.
 func (o *outcome) add(c *claim) bool {
 	claims := append(o.claims, c)
 	takesEffect := o.resolve(claims)
-	c.takesEffect = takesEffect[len(o.claims)]
-	if c.takesEffect && !o.in.count(c.rule, o.r.ClientID) {
-		return false
-	}
-	for i, earlier := range o.claims {
-		switch {
-		case earlier.takesEffect && !takesEffect[i]:
-			earlier.rule.uncount()
-		case !earlier.takesEffect && takesEffect[i]:
-			o.in.count(earlier.rule, o.r.ClientID)
-		}
-		earlier.takesEffect = takesEffect[i]
-	}
-	o.claims = claims
-	for _, hidden := range claims {
-		if !hidden.takesEffect {
-			o.noteHidden(hidden.rule)
+	endsRequest := c.effect == responds || c.effect == givesNoResponse
+	if takesEffect[len(o.claims)] && (!c.isLasting() || endsRequest || !o.hasRival(c.rule)) {
+		c.isCounted = o.in.count(c.rule, o.r.ClientID)
+		if !c.isCounted {
+			return false
 		}
 	}
-	o.r.ResponseLost = slices.ContainsFunc(claims, func(c *claim) bool { return c.effect == losesReply && c.takesEffect })
+	o.claims, o.r.ResponseLost = claims, false
+	for i, c := range claims {
+		c.takesEffect = takesEffect[i]
+		o.r.ResponseLost = o.r.ResponseLost || (c.takesEffect && c.effect == losesReply)
+	}
 	return true
+}
+
+// hasRival reports whether a later rule may claim the request too.
+func (o *outcome) hasRival(rule *Rule) bool {
+	for _, later := range slices.Backward(o.in.rules.all()) {
+		if later.number <= rule.number {
+			break
+		}
+		if later.selectsHeader(o.r.Key, o.r.ClientID, o.r.NodeID) && later.Action.decides() && !later.spent() {
+			return true
+		}
+	}
+	return false
+}
+
+// count makes the rules' counts match the outcome, once all rules have seen the request.
+func (o *outcome) count() {
+	isReplyFaulty := slices.ContainsFunc(o.claims, func(c *claim) bool { return c.takesEffect && c.effect.needsHandling() })
+	for _, c := range o.claims {
+		switch {
+		case c.takesEffect && !c.isCounted:
+			c.isCounted = o.in.count(c.rule, o.r.ClientID)
+		case !c.takesEffect && c.isCounted: // a Handle hook, or a rule that was added meanwhile, has hidden it
+			c.rule.uncount()
+			c.isCounted = false
+		}
+		if c.takesEffect {
+			continue
+		}
+		o.noteHidden(c.rule)
+		if isReplyFaulty && c.effect <= failsAboveEntries && o.r.Key != wire.Fetch {
+			c.rule.noteRejection()
+		}
+	}
 }
 
 // noteHidden records which rule has kept another from acting, for the report of an unused rule.
@@ -161,20 +205,22 @@ func (o *outcome) resolve(claims []*claim) []bool {
 	if len(claims) == 1 {
 		return []bool{true}
 	}
-	decidedBy := make([]*claim, max(len(o.listEntries()), 1)) // for each entry; nil if the broker handles it
+	// First find the claim that takes the broker's place for each entry, if there is one.
+	decidedBy := make([]*claim, max(len(o.listEntries()), 1))
 	for _, c := range claims {
 		for _, i := range o.coveredBy(c) {
-			if c.effect <= closes && (decidedBy[i] == nil || decidedBy[i].effect < c.effect) {
+			if !c.effect.needsHandling() && (decidedBy[i] == nil || decidedBy[i].effect < c.effect) {
 				decidedBy[i] = c
 			}
 		}
 	}
-	isHandled := func(i int) bool { // a hook without Times is a substitute for the broker, and not one fault
-		return decidedBy[i] == nil || (decidedBy[i].effect == responds && decidedBy[i].rule.Times == 0)
+	isHandled := func(i int) bool {
+		return decidedBy[i] == nil || (decidedBy[i].isLasting() && decidedBy[i].effect != givesNoResponse)
 	}
+	// Then let the other claims replace these results, in order, until the response is lost.
 	received := slices.Clone(decidedBy)
 	for _, c := range claims {
-		if c.effect <= closes || !slices.ContainsFunc(o.coveredBy(c), isHandled) {
+		if !c.effect.needsHandling() || !slices.ContainsFunc(o.coveredBy(c), isHandled) {
 			continue
 		}
 		for _, i := range o.coveredBy(c) {
@@ -184,47 +230,9 @@ func (o *outcome) resolve(claims []*claim) []bool {
 			break
 		}
 	}
-	isReceived := map[*claim]bool{}
-	for _, c := range slices.Compact(received) {
-		isReceived[c] = true
-	}
 	takesEffect := make([]bool, len(claims))
-	for i, c := range claims {
-		takesEffect[i] = isReceived[c]
+	for n, c := range claims {
+		takesEffect[n] = slices.ContainsFunc(o.coveredBy(c), func(i int) bool { return c.isFulfilledBy(received[i]) })
 	}
 	return takesEffect
-}
-
-// coveredBy returns the indexes of the entries that a claim covers. For a claim on the whole
-// request, a request without entries counts as one.
-func (o *outcome) coveredBy(c *claim) []int {
-	req, entries := o.r.Body, o.listEntries()
-	if c.coveredIn == req {
-		return c.covered
-	}
-	c.covered, c.coveredIn = nil, req
-	if c.rule.Action.Fail == nil || !failsPart(c.rule, o.r) {
-		for i := range max(len(entries), 1) {
-			c.covered = append(c.covered, i)
-		}
-		return c.covered
-	}
-	codeOf := o.in.codesOf(req, []*Rule{o.in.narrow(c.rule, req)})
-	failsWholeTopics := listsOnlyTopics(req) && !failsWithinTopic(c.rule, req)
-	for i, e := range entries {
-		e.OfPartition = e.OfPartition && !failsWholeTopics
-		isReachable := c.effect != failsReply || i >= o.inSession // failReply knows only the listed entries
-		if isReachable && codeOf(&e) != wire.None {
-			c.covered = append(c.covered, i)
-		}
-	}
-	return c.covered
-}
-
-func (o *outcome) listEntries() []protocol.Resource {
-	if o.entriesOf != o.r.Body {
-		o.entries, o.inSession = o.in.entriesOf(o.r)
-		o.entriesOf = o.r.Body
-	}
-	return o.entries
 }

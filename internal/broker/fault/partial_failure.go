@@ -26,6 +26,19 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	return rule.Group != "" && hasGroupEntries(r)
 }
 
+// hidesEntries reports whether a Fail rule's error is at a level of the response above its entries.
+// Clients then ignore the errors of those entries.
+func hidesEntries(rule *Rule, r *transport.Request) bool {
+	switch code := *rule.Action.Fail; r.Key {
+	case wire.Metadata:
+		return r.Version >= 13 && !failsPart(rule, r)
+	case wire.OffsetFetch, wire.DescribeShareGroupOffsets:
+		return protocol.SiblingError(r.Body, &protocol.Resource{}, code) == code
+	default:
+		return protocol.FailsRequest(r.Body, code)
+	}
+}
+
 // narrow returns the rule that decides which entries of a request fail: for Rule.Choose a rule with
 // that partition, and otherwise the rule itself.
 func (in *Injector) narrow(rule *Rule, req kmsg.Request) *Rule {
@@ -102,10 +115,11 @@ func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 		return false
 	})
 	return func(e *protocol.Resource) wire.Code {
-		if code := named(e); code != wire.None {
+		code, ofParent := named(e), siblingError[e.Parent]
+		if code != wire.None && (ofParent == wire.None || ofParent == wire.OperationNotAttempted) {
 			return code
 		}
-		return siblingError[e.Parent]
+		return ofParent // the response has no entries beside it
 	}
 }
 

@@ -29,7 +29,7 @@ func (in *Injector) UnmatchedIn(scope *Scope) []string {
 	in.rules.mu.Unlock()
 	for _, r := range in.rules.all() {
 		r.mu.Lock()
-		if r.live.Load() && !r.Internal && !r.Optional && r.Scope == scope && r.acted == 0 {
+		if r.live.Load() && r.Scope == scope && r.isUnused() {
 			names = append(names, in.describeUnused(r))
 		}
 		r.mu.Unlock()
@@ -64,7 +64,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 		return text + ": the client got the outcome of " + r.hiddenBy + " instead"
 	}
 	if r.matched > r.After && r.Action.Handle == nil {
-		return text + ": the fetches that it selected had none of its partitions to fail"
+		return text + ": the fetches that it selected had no partition that it could fail"
 	}
 	if r.matched > r.After {
 		return text + ": its function passed every request on; add Optional() if that is intended"

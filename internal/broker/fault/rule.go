@@ -51,12 +51,13 @@ type Rule struct {
 
 	Action Action
 
-	number   uint64 // in order of AddRule, from 1
-	mu       sync.Mutex
-	matched  int // matching requests, including those that After skipped
-	acted    int
-	removed  bool
-	hiddenBy string // the name of the rule that last decided a request in its place
+	number      uint64 // in order of AddRule, from 1
+	mu          sync.Mutex
+	matched     int // matching requests, including those that After skipped
+	acted       int
+	removed     bool
+	hasRejected bool   // see noteRejection
+	hiddenBy    string // the name of the rule that last decided a request in its place
 
 	live    atomic.Bool // added and not yet removed
 	endless retryCounter
@@ -83,6 +84,9 @@ type Action struct {
 func (a *Action) ends() bool {
 	return a.Drop || a.Reply != nil || a.Handle != nil || a.Fail != nil && !a.Applied
 }
+
+// decides reports whether the action can decide a request's outcome.
+func (a *Action) decides() bool { return a.ends() || a.Fail != nil || a.LoseReply }
 
 // rules is a copy-on-write list, so that a request costs only one atomic read if there are no
 // rules.
@@ -134,7 +138,7 @@ func (in *Injector) RemoveRule(r *Rule) {
 	defer in.rules.mu.Unlock()
 	r.mu.Lock()
 	wasLive := r.live.Swap(false)
-	if wasLive && !r.Internal && !r.Optional && r.acted == 0 {
+	if wasLive && r.isUnused() {
 		idle := &in.rules.idle
 		if r.Scope != nil {
 			idle = &r.Scope.idle

@@ -57,4 +57,5 @@ func (f *waitingFetch) Ended() {
 			f.late.after = append(f.late.after, rule)
 		}
 	}
+	f.late.outcome.count()
 }
