@@ -219,6 +219,18 @@ func TestTopLevelErrorOfMetadataWaitsForTheErrorOfATopic(t *testing.T) {
 	}, fk.Topic("orders", 1), fk.Topic("refunds", 1))
 }
 
+func TestFailReplyOfAPartitionWaitsForThatOfItsTopic(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.Metadata).Times(1).FailReply(fk.UnknownTopicOrPartition)
+		k.On(fk.Metadata).Partition(0).Times(1).FailReply(fk.LeaderNotAvailable)
+		client := dialRaw(t, k, "c")
+		for _, want := range []fk.ErrorCode{fk.UnknownTopicOrPartition, fk.LeaderNotAvailable} {
+			require.EqualValues(t, want, brokertest.ErrorCodes(client.Do(metadataOf("orders")))[0])
+		}
+	}, fk.Topic("orders", 2))
+}
+
 // An error of a topic, a group or a session replaces those of its partitions.
 func TestWiderErrorWaitsForTheErrorOfAPartition(t *testing.T) {
 	t.Parallel()

@@ -85,14 +85,30 @@ func (o *outcome) claimOf(rule *Rule) *claim {
 		return nil
 	case failsAfterHandling(a, o.r.Key):
 		e = failsReply
-	case hidesEntries(rule, o.r):
-		e = failsAboveEntries
-	case failsWithinTopic(rule, o.r.Body):
-		e = failsPartition
 	default:
-		e = failsEntry
+		e = o.levelOf(rule)
 	}
 	return &claim{rule: rule, effect: e}
+}
+
+// levelOf returns the effect that a rule's error has with Fail.
+func (o *outcome) levelOf(rule *Rule) effect {
+	switch {
+	case hidesEntries(rule, o.r):
+		return failsAboveEntries
+	case failsWithinTopic(rule, o.r.Body):
+		return failsPartition
+	}
+	return failsEntry
+}
+
+// replaces reports whether a claim on the response replaces an entry's result. An error for a part
+// of the response does not replace one at a higher level.
+func (o *outcome) replaces(c, result *claim) bool {
+	if c.effect == losesReply || result == nil || result.rule.Action.Fail == nil || !failsPart(c.rule, o.r) {
+		return true
+	}
+	return o.levelOf(c.rule) >= o.levelOf(result.rule)
 }
 
 // mustWait reports whether a rule has to leave this request to the earlier rules. That is so if it would
@@ -224,7 +240,9 @@ func (o *outcome) resolve(claims []*claim) []bool {
 			continue
 		}
 		for _, i := range o.coveredBy(c) {
-			received[i] = c
+			if o.replaces(c, received[i]) {
+				received[i] = c
+			}
 		}
 		if c.effect == losesReply {
 			break
