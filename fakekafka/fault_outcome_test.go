@@ -208,6 +208,19 @@ func TestErrorOfAGroupReplacesALastingErrorOfAPartition(t *testing.T) {
 	}, fk.Topic("orders", 2))
 }
 
+func TestFirstErrorOfAGroupWins(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.OffsetFetch).Group("g").Partition(1).Times(1).Fail(fk.NotCoordinator)
+		k.On(fk.OffsetFetch).Partition(0).Times(1).Fail(fk.CoordinatorLoadInProgress)
+		req := offsetsOfBothPartitions()
+		req.Groups = append(req.Groups, kmsg.OffsetFetchRequestGroup{Group: "other", Topics: req.Groups[0].Topics})
+		groups := dialRaw(t, k, "c").Do(req).(*kmsg.OffsetFetchResponse).Groups
+		require.EqualValues(t, fk.NotCoordinator, groups[0].ErrorCode)
+		require.EqualValues(t, fk.CoordinatorLoadInProgress, groups[1].ErrorCode)
+	}, fk.Topic("orders", 2))
+}
+
 func TestTopLevelErrorOfMetadataWaitsForTheErrorOfATopic(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

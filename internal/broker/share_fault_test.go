@@ -25,6 +25,12 @@ func TestIncrementalShareFetchSpendsOneRuleForAPartition(t *testing.T) {
 	require.Zero(t, afterwards.Count(), "it fails only a listed partition")
 	require.Equal(t, "0:UNKNOWN_TOPIC_ID", a.fetch(0))
 
+	ofAcknowledgements := once().Fail(fakekafka.InvalidRecordState)
+	require.Empty(t, a.fetch(0))
+	require.Zero(t, ofAcknowledgements.Count())
+	require.Empty(t, a.releaseAndFetch(0, 0), "the record stays acquired")
+	require.Equal(t, 1, ofAcknowledgements.Count())
+
 	forgotten := once().Optional().Fail(fakekafka.UnknownTopicID)
 	req := a.fetchRequest(500)
 	req.ForgottenTopicsData = []kmsg.ShareFetchRequestForgottenTopicsData{{TopicID: a.topic, Partitions: []int32{0}}}

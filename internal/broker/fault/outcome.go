@@ -135,6 +135,9 @@ func (o *outcome) failsNothingNew(c *claim) bool {
 	if !hasSession(o.r.Key) || c.rule.Action.Fail == nil || !failsPart(c.rule, o.r) {
 		return false
 	}
+	if *c.rule.Action.Fail == wire.InvalidRecordState && o.r.Key == wire.ShareFetch && !protocol.Acknowledges(o.r.Body) {
+		return true // this error fails only acknowledgements
+	}
 	isFailed := make([]bool, len(o.listEntries()))
 	for _, earlier := range o.claims {
 		if earlier.effect == failsEntry {

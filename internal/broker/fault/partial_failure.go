@@ -108,9 +108,15 @@ func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 	}
 	named = in.withTopicErrors(req, rules, named)
 	siblingError := map[int]wire.Code{} // the error for a failed entry's siblings, by parent
+	cause := map[int]int{}              // the index of the first rule that has caused one
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
-		if code := named(e); code != wire.None && siblingError[e.Parent] == wire.None {
-			siblingError[e.Parent] = protocol.SiblingError(req, e, code)
+		code := named(e)
+		if code == wire.None || protocol.SiblingError(req, e, code) == wire.None {
+			return false
+		}
+		i := slices.IndexFunc(rules, func(rule *Rule) bool { return *rule.Action.Fail == code && in.matchesResource(rule, e) })
+		if first, exists := cause[e.Parent]; !exists || (i >= 0 && i < first) {
+			siblingError[e.Parent], cause[e.Parent] = protocol.SiblingError(req, e, code), i
 		}
 		return false
 	})
