@@ -102,23 +102,52 @@ func TestRulesWithTheSameOutcomeShareARequestUnlessBothAreLimited(t *testing.T) 
 	}
 }
 
-func TestCountOmitsARequestThatALaterRuleMayStillTake(t *testing.T) {
+func TestRuleCountsARequestAtItsArrival(t *testing.T) {
 	t.Parallel()
-	for _, drops := range []bool{false, true} {
-		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-			denied := k.On(fk.Produce).Partition(0).Optional().Fail(fk.NotEnoughReplicas)
-			hold := k.On(fk.Produce).Hold()
-			want := 1
-			if drops {
-				k.On(fk.Produce).Times(1).Drop()
-				want = 0
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		rule := k.On(fk.Produce).FailReply(fk.RequestTimedOut)
+		hold := k.On(fk.Produce).Hold()
+		k.On(fk.Produce).Partition(1).Optional().Fail(fk.NotEnoughReplicas)
+		client, req := dialRaw(t, k, "c"), produceTo(t, "orders", 0)
+		client.Send(req)
+		rule.AwaitCount(t, 1)
+		rule.Remove()
+		hold.Release()
+		require.Equal(t, codes{0: fk.RequestTimedOut}, producedCodes(client.Receive(req)))
+	}, fk.Topic("orders", 2))
+}
+
+func TestRepeatedErrorOfAPartitionDoesNotKeepALaterRuleWaiting(t *testing.T) {
+	t.Parallel()
+	eachPair(t, []string{"Fail"}, []string{"Drop", "LoseReply"}, []string{"partition 0"}, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {
+		require.Equal(t, [2]int{2, 1}, playPair(t, k, a, pair, [2]int{1000, 1}))
+	})
+}
+
+// Kafka returns these errors for a whole topic or request, so one rule would be enough.
+func TestRulesForEachPartitionShareAWiderError(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		api        string
+		code, next fk.ErrorCode
+	}{
+		{"Produce", fk.TopicAuthorizationFailed, fk.NotEnoughReplicas},
+		{"OffsetCommit", fk.GroupAuthorizationFailed, fk.OffsetMetadataTooLarge},
+	} {
+		for _, action := range []string{"Fail", "FailReply"} {
+			for _, times := range [][2]int{{0, 0}, {1, 1}} {
+				fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+					pair := [2]pairRule{{action, "partition 0", c.code}, {action, "partition 1", c.code}}
+					require.Equal(t, [2]int{1, 1}, playPair(t, k, pairAPIs[c.api], pair, times), pair)
+				}, fk.Topic("orders", 2))
 			}
-			dialRaw(t, k, "c").Send(produceTo(t, "orders", 0, 1))
-			hold.Await(t)
-			require.Equal(t, want, denied.Count())
-			hold.Release()
-			require.Equal(t, want, denied.Count())
-		}, fk.Topic("orders", 2))
+		}
+		for _, times := range [][2]int{{1, 0}, {1, 1}} {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				pair := [2]pairRule{{"Fail", "partition 0", c.code}, {"Fail", "partition 1", c.next}}
+				require.Equal(t, [2]int{1, 2}, playPair(t, k, pairAPIs[c.api], pair, times), pair)
+			}, fk.Topic("orders", 2))
+		}
 	}
 }
 

@@ -48,7 +48,6 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 			return nil, err
 		}
 	}
-	w.outcome.count()
 	result, err := w.handle()
 	if err != nil {
 		return nil, err
@@ -103,7 +102,6 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 	r, a := w.r, &rule.Action
 	switch {
 	case a.Drop:
-		w.outcome.count()
 		w.in.noteRule(rule, r, "connection closed before the request was handled")
 		return fmt.Errorf("%s: closed by the test before it was handled", rule.Name)
 	case failsAfterHandling(a, r.Key):

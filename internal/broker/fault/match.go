@@ -38,7 +38,8 @@ func (in *Injector) matchesResource(rule *Rule, e *protocol.Resource) bool {
 	if rule.Topic == "" && rule.Partition < 0 {
 		return true
 	}
-	return e.OfTopic && in.Meta.Load().IsTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
+	hasPartition := rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition
+	return e.OfTopic && hasPartition && in.Meta.Load().IsTopic(e.Topic, e.ID, rule.Topic)
 }
 
 // hasPartition reports whether an entry's topic exists and has the given partition.

@@ -38,8 +38,7 @@ type claim struct {
 	rule   *Rule
 	effect effect
 
-	takesEffect bool // the other claims let the client receive it
-	isCounted   bool
+	takesEffect bool // the other claims let the client receive it, so its rule has counted it
 
 	covered   []int        // indexes of outcome.entries
 	coveredIn kmsg.Request // the request that covered is valid for
@@ -49,15 +48,11 @@ type claim struct {
 // such as a topic that rejects all writes, and not one fault.
 func (c *claim) isLasting() bool { return c.rule.Times == 0 }
 
-// isFulfilledBy reports whether the outcome of another claim counts for this one too.
-func (c *claim) isFulfilledBy(other *claim) bool {
-	if c == other {
-		return true
-	}
-	if other == nil || c.effect != other.effect || (!c.isLasting() && !other.isLasting()) {
-		return false
-	}
-	return c.effect == losesReply || (c.effect == failsReply && *c.rule.Action.Fail == *other.rule.Action.Fail)
+// yieldsTo reports whether a later rule's claim may hide this one. Many repetitions of one error are
+// like a lasting one, and would keep the later rule waiting for too long.
+func (c *claim) yieldsTo(later *claim) bool {
+	isRepeatedError := c.effect <= failsAboveEntries && c.rule.Times > 1
+	return c.isLasting() || (isRepeatedError && !later.isLasting())
 }
 
 // outcome holds the claims on one request, in the order of their rules.
@@ -102,17 +97,8 @@ func (o *outcome) levelOf(rule *Rule) effect {
 	return failsEntry
 }
 
-// replaces reports whether a claim on the response replaces an entry's result. An error for a part
-// of the response does not replace one at a higher level.
-func (o *outcome) replaces(c, result *claim) bool {
-	if c.effect == losesReply || result == nil || result.rule.Action.Fail == nil || !failsPart(c.rule, o.r) {
-		return true
-	}
-	return o.levelOf(c.rule) >= o.levelOf(result.rule)
-}
-
 // mustWait reports whether a rule has to leave this request to the earlier rules. That is so if it would
-// hide the outcome of a rule with Times, or if it has Times and its own outcome would be hidden.
+// hide an outcome that does not yield, or if it has Times and its own outcome would be hidden.
 func (o *outcome) mustWait(c *claim) bool {
 	if o.failsNothingNew(c) {
 		return true
@@ -120,13 +106,13 @@ func (o *outcome) mustWait(c *claim) bool {
 	if c.rule.Action.Handle != nil && c.isLasting() { // its function may only observe
 		return false
 	}
-	claims := append(o.claims, c)
-	for i, takesEffect := range o.resolve(claims) {
-		if !takesEffect && !claims[i].isLasting() {
+	takesEffect := o.resolve(append(o.claims, c))
+	for i, earlier := range o.claims {
+		if earlier.takesEffect && !takesEffect[i] && !earlier.yieldsTo(c) {
 			return true
 		}
 	}
-	return false
+	return !c.isLasting() && !takesEffect[len(o.claims)]
 }
 
 // failsNothingNew reports whether a claim is an error for partitions of a session, but covers none
@@ -149,52 +135,29 @@ func (o *outcome) failsNothingNew(c *claim) bool {
 	return !slices.ContainsFunc(o.coveredBy(c), func(i int) bool { return !isFailed[i] })
 }
 
-// add adds a claim. It returns false if concurrent requests have used up the claim's rule.
-//
-// A claim is counted at once, unless it is lasting and a later rule could still hide it. The caller
-// must then call count.
-func (o *outcome) add(c *claim) bool {
-	claims := append(o.claims, c)
+// add adds a claim, and corrects the counts of all rules. It returns false if concurrent requests have
+// used up the claim's rule.
+func (o *outcome) add(added *claim) bool {
+	claims := append(o.claims, added)
 	takesEffect := o.resolve(claims)
-	endsRequest := c.effect == responds || c.effect == givesNoResponse
-	if takesEffect[len(o.claims)] && (!c.isLasting() || endsRequest || !o.hasRival(c.rule)) {
-		c.isCounted = o.in.count(c.rule, o.r.ClientID)
-		if !c.isCounted {
-			return false
-		}
+	added.takesEffect = takesEffect[len(o.claims)]
+	if added.takesEffect && !o.in.count(added.rule, o.r.ClientID) {
+		return false
 	}
 	o.claims, o.r.ResponseLost = claims, false
+	isReplyFaulty := false
 	for i, c := range claims {
-		c.takesEffect = takesEffect[i]
+		switch {
+		case c.takesEffect && !takesEffect[i]:
+			c.rule.uncount()
+			c.takesEffect = false
+		case !c.takesEffect && takesEffect[i]:
+			c.takesEffect = o.in.count(c.rule, o.r.ClientID)
+		}
+		isReplyFaulty = isReplyFaulty || (c.takesEffect && c.effect.needsHandling())
 		o.r.ResponseLost = o.r.ResponseLost || (c.takesEffect && c.effect == losesReply)
 	}
-	return true
-}
-
-// hasRival reports whether a later rule may claim the request too.
-func (o *outcome) hasRival(rule *Rule) bool {
-	for _, later := range slices.Backward(o.in.rules.all()) {
-		if later.number <= rule.number {
-			break
-		}
-		if later.selectsHeader(o.r.Key, o.r.ClientID, o.r.NodeID) && later.Action.decides() && !later.spent() {
-			return true
-		}
-	}
-	return false
-}
-
-// count makes the rules' counts match the outcome, once all rules have seen the request.
-func (o *outcome) count() {
-	isReplyFaulty := slices.ContainsFunc(o.claims, func(c *claim) bool { return c.takesEffect && c.effect.needsHandling() })
-	for _, c := range o.claims {
-		switch {
-		case c.takesEffect && !c.isCounted:
-			c.isCounted = o.in.count(c.rule, o.r.ClientID)
-		case !c.takesEffect && c.isCounted: // a Handle hook, or a rule that was added meanwhile, has hidden it
-			c.rule.uncount()
-			c.isCounted = false
-		}
+	for _, c := range claims {
 		if c.takesEffect {
 			continue
 		}
@@ -203,6 +166,7 @@ func (o *outcome) count() {
 			c.rule.noteRejection()
 		}
 	}
+	return true
 }
 
 // noteHidden records which rule has kept another from acting, for the report of an unused rule.
@@ -217,43 +181,4 @@ func (o *outcome) noteHidden(rule *Rule) {
 // hides reports whether a rule has a claim that takes no effect.
 func (o *outcome) hides(rule *Rule) bool {
 	return slices.ContainsFunc(o.claims, func(c *claim) bool { return c.rule == rule && !c.takesEffect })
-}
-
-// resolve reports for each claim whether the client would receive its outcome.
-func (o *outcome) resolve(claims []*claim) []bool {
-	if len(claims) == 1 {
-		return []bool{true}
-	}
-	// First find the claim that takes the broker's place for each entry, if there is one.
-	decidedBy := make([]*claim, max(len(o.listEntries()), 1))
-	for _, c := range claims {
-		for _, i := range o.coveredBy(c) {
-			if !c.effect.needsHandling() && (decidedBy[i] == nil || decidedBy[i].effect < c.effect) {
-				decidedBy[i] = c
-			}
-		}
-	}
-	isHandled := func(i int) bool {
-		return decidedBy[i] == nil || (decidedBy[i].isLasting() && decidedBy[i].effect != givesNoResponse)
-	}
-	// Then let the other claims replace these results, in order, until the response is lost.
-	received := slices.Clone(decidedBy)
-	for _, c := range claims {
-		if !c.effect.needsHandling() || !slices.ContainsFunc(o.coveredBy(c), isHandled) {
-			continue
-		}
-		for _, i := range o.coveredBy(c) {
-			if o.replaces(c, received[i]) {
-				received[i] = c
-			}
-		}
-		if c.effect == losesReply {
-			break
-		}
-	}
-	takesEffect := make([]bool, len(claims))
-	for n, c := range claims {
-		takesEffect[n] = slices.ContainsFunc(o.coveredBy(c), func(i int) bool { return c.isFulfilledBy(received[i]) })
-	}
-	return takesEffect
 }

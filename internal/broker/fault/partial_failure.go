@@ -18,8 +18,8 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
 	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
 		return false
-	case !rule.Forced && protocol.FailsAllEntries(r.Body, *rule.Action.Fail):
-		return false
+	case !rule.Forced && FailsItself(r.Key) && protocol.FailsAllEntries(r.Body, *rule.Action.Fail):
+		return false // the handler would still describe the cluster
 	case hasSession(r.Key), rule.Topic != "", rule.Partition >= 0:
 		return true
 	}
@@ -96,32 +96,40 @@ func hasGroupEntries(r *transport.Request) bool {
 }
 
 // codesOf returns a function that gives the rules' error for each entry of a request. If several
-// rules select an entry, the first one wins.
+// rules reach an entry, the first one wins.
 func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceError {
-	named := func(e *protocol.Resource) wire.Code {
-		for _, rule := range rules {
-			if in.matchesResource(rule, e) && (e.OfPartition || !failsWithinTopic(rule, req)) {
-				return *rule.Action.Fail
+	return codesIn(req, rules, in.reachedBy)
+}
+
+// codesIn is codesOf, with a function that returns each rule's entries.
+func codesIn(req kmsg.Request, rules []*Rule, entriesOf func(*Rule, kmsg.Request) entrySet) protocol.ResourceError {
+	sets := make([]entrySet, len(rules))
+	for i, rule := range rules {
+		sets[i] = entriesOf(rule, req)
+	}
+	firstRule := func(e *protocol.Resource) (index int, code wire.Code) {
+		for i, contains := range sets {
+			if contains(e) {
+				return i, *rules[i].Action.Fail
 			}
 		}
-		return wire.None
+		return -1, wire.None
 	}
-	named = in.withTopicErrors(req, rules, named)
 	siblingError := map[int]wire.Code{} // the error for a failed entry's siblings, by parent
 	cause := map[int]int{}              // the index of the first rule that has caused one
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
-		code := named(e)
+		i, code := firstRule(e)
 		if code == wire.None || protocol.SiblingError(req, e, code) == wire.None {
 			return false
 		}
-		i := slices.IndexFunc(rules, func(rule *Rule) bool { return *rule.Action.Fail == code && in.matchesResource(rule, e) })
-		if first, exists := cause[e.Parent]; !exists || (i >= 0 && i < first) {
+		if first, exists := cause[e.Parent]; !exists || i < first {
 			siblingError[e.Parent], cause[e.Parent] = protocol.SiblingError(req, e, code), i
 		}
 		return false
 	})
 	return func(e *protocol.Resource) wire.Code {
-		code, ofParent := named(e), siblingError[e.Parent]
+		_, code := firstRule(e)
+		ofParent := siblingError[e.Parent]
 		if code != wire.None && (ofParent == wire.None || ofParent == wire.OperationNotAttempted) {
 			return code
 		}
@@ -138,7 +146,8 @@ func (in *Injector) remainder(r *transport.Request, failing []*Rule) kmsg.Reques
 		}
 		return r.Body
 	}
-	codeOf := in.codesOf(r.Body, failing)
+	// The entries that an error only reaches stay, because later rules may give them the same error.
+	codeOf := codesIn(r.Body, failing, in.selectedBy)
 	if rest, n := protocol.Filter(r.Body, true, func(e *protocol.Resource) bool { return codeOf(e) == wire.None }); n > 0 {
 		return rest
 	}

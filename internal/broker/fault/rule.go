@@ -85,9 +85,6 @@ func (a *Action) ends() bool {
 	return a.Drop || a.Reply != nil || a.Handle != nil || a.Fail != nil && !a.Applied
 }
 
-// decides reports whether the action can decide a request's outcome.
-func (a *Action) decides() bool { return a.ends() || a.Fail != nil || a.LoseReply }
-
 // rules is a copy-on-write list, so that a request costs only one atomic read if there are no
 // rules.
 type rules struct {

@@ -57,5 +57,4 @@ func (f *waitingFetch) Ended() {
 			f.late.after = append(f.late.after, rule)
 		}
 	}
-	f.late.outcome.count()
 }
