@@ -228,13 +228,17 @@ func offsetsOfBothPartitions() *kmsg.OffsetFetchRequest {
 
 func TestErrorOfAGroupReplacesALastingErrorOfAPartition(t *testing.T) {
 	t.Parallel()
-	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		unstable := k.On(fk.OffsetFetch).Partition(0).Optional().Fail(fk.UnstableOffsetCommit)
-		k.On(fk.OffsetFetch).Group("g").Times(1).Fail(fk.CoordinatorLoadInProgress)
-		resp := dialRaw(t, k, "c").Do(offsetsOfBothPartitions()).(*kmsg.OffsetFetchResponse)
-		require.EqualValues(t, fk.CoordinatorLoadInProgress, resp.Groups[0].ErrorCode)
-		require.Zero(t, unstable.Count())
-	}, fk.Topic("orders", 2))
+	for _, code := range []fk.ErrorCode{fk.UnstableOffsetCommit, fk.TopicAuthorizationFailed} {
+		for _, selector := range []string{"all", "topic"} {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				lasting := k.On(fk.OffsetFetch).Partition(0).Optional().Fail(code)
+				pairSelectors[selector](k.On(fk.OffsetFetch).Times(1)).Fail(fk.CoordinatorLoadInProgress)
+				resp := dialRaw(t, k, "c").Do(offsetsOfBothPartitions()).(*kmsg.OffsetFetchResponse)
+				require.EqualValues(t, fk.CoordinatorLoadInProgress, resp.Groups[0].ErrorCode, "%v %s", code, selector)
+				require.Zero(t, lasting.Count())
+			}, fk.Topic("orders", 2))
+		}
+	}
 }
 
 func TestFirstErrorOfAGroupWins(t *testing.T) {

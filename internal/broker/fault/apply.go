@@ -114,6 +114,9 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 			w.left = w.in.remainder(r, w.partial)
 			return nil
 		}
+		if hidesEntries(rule, r) {
+			w.partial = nil
+		}
 		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.ErrorResponse(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:
 		w.in.noteRule(rule, r, "response supplied by the test")

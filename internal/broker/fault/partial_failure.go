@@ -107,33 +107,29 @@ func codesIn(req kmsg.Request, rules []*Rule, entriesOf func(*Rule, kmsg.Request
 	for i, rule := range rules {
 		sets[i] = entriesOf(rule, req)
 	}
-	firstRule := func(e *protocol.Resource) (index int, code wire.Code) {
-		for i, contains := range sets {
-			if contains(e) {
-				return i, *rules[i].Action.Fail
-			}
-		}
-		return -1, wire.None
-	}
 	siblingError := map[int]wire.Code{} // the error for a failed entry's siblings, by parent
 	cause := map[int]int{}              // the index of the first rule that has caused one
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
-		i, code := firstRule(e)
-		if code == wire.None || protocol.SiblingError(req, e, code) == wire.None {
-			return false
-		}
-		if first, exists := cause[e.Parent]; !exists || i < first {
-			siblingError[e.Parent], cause[e.Parent] = protocol.SiblingError(req, e, code), i
+		for i, rule := range rules {
+			code := protocol.SiblingError(req, e, *rule.Action.Fail)
+			first, exists := cause[e.Parent]
+			if code != wire.None && (!exists || i < first) && sets[i](e) {
+				siblingError[e.Parent], cause[e.Parent] = code, i
+			}
 		}
 		return false
 	})
 	return func(e *protocol.Resource) wire.Code {
-		_, code := firstRule(e)
 		ofParent := siblingError[e.Parent]
-		if code != wire.None && (ofParent == wire.None || ofParent == wire.OperationNotAttempted) {
-			return code
+		if ofParent != wire.None && ofParent != wire.OperationNotAttempted {
+			return ofParent // the response has no entries beside it
 		}
-		return ofParent // the response has no entries beside it
+		for i, contains := range sets {
+			if contains(e) {
+				return *rules[i].Action.Fail
+			}
+		}
+		return ofParent
 	}
 }
 
