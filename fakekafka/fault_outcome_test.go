@@ -243,15 +243,17 @@ func TestErrorOfAGroupReplacesALastingErrorOfAPartition(t *testing.T) {
 
 func TestFirstErrorOfAGroupWins(t *testing.T) {
 	t.Parallel()
-	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		k.On(fk.OffsetFetch).Group("g").Partition(1).Times(1).Fail(fk.NotCoordinator)
-		k.On(fk.OffsetFetch).Partition(0).Times(1).Fail(fk.CoordinatorLoadInProgress)
-		req := offsetsOfBothPartitions()
-		req.Groups = append(req.Groups, kmsg.OffsetFetchRequestGroup{Group: "other", Topics: req.Groups[0].Topics})
-		groups := dialRaw(t, k, "c").Do(req).(*kmsg.OffsetFetchResponse).Groups
-		require.EqualValues(t, fk.NotCoordinator, groups[0].ErrorCode)
-		require.EqualValues(t, fk.CoordinatorLoadInProgress, groups[1].ErrorCode)
-	}, fk.Topic("orders", 2))
+	for _, selector := range []string{"partition 0", "all"} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			k.On(fk.OffsetFetch).Group("g").Partition(1).Times(1).Fail(fk.NotCoordinator)
+			pairSelectors[selector](k.On(fk.OffsetFetch).Times(1)).Fail(fk.CoordinatorLoadInProgress)
+			req := offsetsOfBothPartitions()
+			req.Groups = append(req.Groups, kmsg.OffsetFetchRequestGroup{Group: "other", Topics: req.Groups[0].Topics})
+			groups := dialRaw(t, k, "c").Do(req).(*kmsg.OffsetFetchResponse).Groups
+			require.EqualValues(t, fk.NotCoordinator, groups[0].ErrorCode)
+			require.EqualValues(t, fk.CoordinatorLoadInProgress, groups[1].ErrorCode)
+		}, fk.Topic("orders", 2))
+	}
 }
 
 func TestTopLevelErrorOfMetadataWaitsForTheErrorOfATopic(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -115,7 +116,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 			return nil
 		}
 		if hidesEntries(rule, r) {
-			w.partial = nil
+			w.partial = slices.DeleteFunc(w.partial, w.outcome.hides)
 		}
 		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.ErrorResponse(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:

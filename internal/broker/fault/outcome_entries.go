@@ -26,7 +26,9 @@ func (o *outcome) coveredBy(c *claim) []int {
 	}
 	codeOf := o.in.codesOf(req, []*Rule{o.in.narrow(c.rule, req)})
 	failsWholeTopics := listsOnlyTopics(req) && !failsWithinTopic(c.rule, req)
-	for i, e := range entries {
+	var e protocol.Resource // it escapes, so one variable serves all entries
+	for i := range entries {
+		e = entries[i]
 		e.OfPartition = e.OfPartition && !failsWholeTopics
 		isReachable := c.effect != failsReply || i >= o.inSession // failReply knows only the listed entries
 		if isReachable && codeOf(&e) != wire.None {
