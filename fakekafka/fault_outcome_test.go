@@ -117,10 +117,14 @@ func TestRuleCountsARequestAtItsArrival(t *testing.T) {
 	}, fk.Topic("orders", 2))
 }
 
-func TestRepeatedErrorOfAPartitionDoesNotKeepALaterRuleWaiting(t *testing.T) {
+func TestRepeatedErrorYieldsToARuleThatMightNeverAct(t *testing.T) {
 	t.Parallel()
-	eachPair(t, []string{"Fail"}, []string{"Drop", "LoseReply"}, []string{"partition 0"}, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {
-		require.Equal(t, [2]int{2, 1}, playPair(t, k, a, pair, [2]int{1000, 1}))
+	eachPair(t, []string{"Fail"}, []string{"Drop", "LoseReply"}, []string{"partition 0", "partition 1"}, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {
+		want := [2]int{1, 3}
+		if a.api == fk.Fetch || pair[0].selector != pair[1].selector {
+			want = [2]int{2, 1}
+		}
+		require.Equal(t, want, playPair(t, k, a, pair, [2]int{2, 1}))
 	})
 }
 
@@ -149,6 +153,16 @@ func TestRulesForEachPartitionShareAWiderError(t *testing.T) {
 			}, fk.Topic("orders", 2))
 		}
 	}
+}
+
+func TestRulesForEachTopicOfMetadataShareAWiderError(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.Metadata).Topic("orders").Fail(fk.InvalidRequest)
+		second := k.On(fk.Metadata).Topic("refunds").Fail(fk.InvalidRequest)
+		dialRaw(t, k, "c").Do(brokertest.MetadataRequest("orders", "refunds"))
+		require.Equal(t, 1, second.Count())
+	}, fk.Topic("orders", 1), fk.Topic("refunds", 1))
 }
 
 func TestHookWithoutALimitSeesEveryRequest(t *testing.T) {

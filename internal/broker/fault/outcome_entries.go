@@ -38,6 +38,11 @@ func (o *outcome) coveredBy(c *claim) []int {
 	return c.covered
 }
 
+// selects reports whether a claim's rule selects an entry that coveredBy has returned.
+func (o *outcome) selects(c *claim, entry int) bool {
+	return entry >= len(o.entries) || o.in.matchesResource(c.rule, &o.entries[entry])
+}
+
 func (o *outcome) listEntries() []protocol.Resource {
 	if o.listedIn != o.r.Body {
 		o.entries, o.inSession = o.in.entriesOf(o.r)

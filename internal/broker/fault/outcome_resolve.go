@@ -56,8 +56,7 @@ func (o *outcome) fulfills(result, c *claim, entry int) bool {
 	if c.effect.needsHandling() && (c.isLasting() || result.isLasting()) {
 		return true
 	}
-	selects := func(c *claim) bool { return entry < len(o.entries) && o.in.matchesResource(c.rule, &o.entries[entry]) }
-	return code != nil && selects(c) && !selects(result)
+	return code != nil && o.selects(c, entry) && !o.selects(result, entry)
 }
 
 // replaces reports whether a claim on the response replaces an entry's result. An error for a part

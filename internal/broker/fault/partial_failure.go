@@ -18,8 +18,6 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
 	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
 		return false
-	case !rule.Forced && FailsItself(r.Key) && protocol.FailsAllEntries(r.Body, *rule.Action.Fail):
-		return false // the handler would still describe the cluster
 	case hasSession(r.Key), rule.Topic != "", rule.Partition >= 0:
 		return true
 	}
@@ -29,6 +27,9 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 // hidesEntries reports whether a Fail rule's error is at a level of the response above its entries.
 // Clients then ignore the errors of those entries.
 func hidesEntries(rule *Rule, r *transport.Request) bool {
+	if failsDescription(rule, r) {
+		return true
+	}
 	switch code := *rule.Action.Fail; r.Key {
 	case wire.Metadata:
 		return r.Version >= 13 && !failsPart(rule, r)
@@ -37,6 +38,12 @@ func hidesEntries(rule *Rule, r *transport.Request) bool {
 	default:
 		return protocol.FailsRequest(r.Body, code)
 	}
+}
+
+// failsDescription reports whether a rule's error fails a whole request for metadata. Kafka's response then
+// describes nothing, not even the brokers.
+func failsDescription(rule *Rule, r *transport.Request) bool {
+	return listsOnlyTopics(r.Body) && !rule.Forced && protocol.FailsAllEntries(r.Body, *rule.Action.Fail)
 }
 
 // narrow returns the rule that decides which entries of a request fail: for Rule.Choose a rule with
@@ -161,7 +168,10 @@ func FailsItself(key wire.Key) bool {
 // the rest as a request of its own, and merges the errors into the response in request order.
 // serving means that fn is the broker's handler.
 func (in *Injector) handlePartly(r *transport.Request, fn transport.Handler, serving bool, failing []*Rule) (protocol.Response, error) {
+	whole := slices.IndexFunc(failing, func(rule *Rule) bool { return failsDescription(rule, r) })
 	switch {
+	case whole >= 0:
+		return in.ErrorResponse(r, *failing[whole].Action.Fail), nil
 	case serving && FailsItself(r.Key):
 		r.ResourceError = in.codesOf(r.Body, failing)
 		return r.Guard(in.Runner, fn)
