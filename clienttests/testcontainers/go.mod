@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105090015-b3a02db46731
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270105090015-b3a02db46731
+	github.com/fakekafka/fakekafka v0.0.0-20270105105646-d1ac4da6a54d
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270105105646-d1ac4da6a54d
 	github.com/moby/moby/api v1.56.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0
