@@ -79,10 +79,11 @@ func newCall(c *fault.Call) *Call {
 //
 // Rules apply in the order of their creation. Drop, Reply and a Fail of the whole request hide
 // the request from later rules. Earlier rules that observe, rewrite or hold the response still apply.
-// If the outcomes of two rules with Times exclude each other, as those of LoseReply and Fail do, the
+// If the outcomes of two rules with Times(1) exclude each other, as those of LoseReply and Fail do, the
 // later rule waits for the next request. Another rule can hide the outcome of a rule without Times,
-// which then does not count that request. Under [Start], a rule that never acts fails the test, unless it is
-// Optional.
+// or of a partial Fail with Times above 1, which then does not count that request.
+//
+// Under [Start], a rule that never acts fails the test, unless it is Optional.
 type FaultRule struct {
 	k     *Cluster
 	rule  *fault.Rule

@@ -117,14 +117,10 @@ func TestRuleCountsARequestAtItsArrival(t *testing.T) {
 	}, fk.Topic("orders", 2))
 }
 
-func TestRepeatedErrorYieldsToARuleThatMightNeverAct(t *testing.T) {
+func TestRepeatedErrorOfAPartitionDoesNotKeepALaterRuleWaiting(t *testing.T) {
 	t.Parallel()
 	eachPair(t, []string{"Fail"}, []string{"Drop", "LoseReply"}, []string{"partition 0", "partition 1"}, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {
-		want := [2]int{1, 3}
-		if a.api == fk.Fetch || pair[0].selector != pair[1].selector {
-			want = [2]int{2, 1}
-		}
-		require.Equal(t, want, playPair(t, k, a, pair, [2]int{2, 1}))
+		require.Equal(t, [2]int{2, 1}, playPair(t, k, a, pair, [2]int{1000, 1}))
 	})
 }
 
@@ -163,6 +159,20 @@ func TestRulesForEachTopicOfMetadataShareAWiderError(t *testing.T) {
 		dialRaw(t, k, "c").Do(brokertest.MetadataRequest("orders", "refunds"))
 		require.Equal(t, 1, second.Count())
 	}, fk.Topic("orders", 1), fk.Topic("refunds", 1))
+}
+
+func TestFailReplyFailsAWholeMetadataRequestAsFailDoes(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.Metadata).Topic("orders").Times(1).Fail(fk.InvalidRequest)
+		k.On(fk.Metadata).Topic("orders").Times(1).FailReply(fk.InvalidRequest)
+		client, req := dialRaw(t, k, "c"), versioned(brokertest.MetadataRequest("orders"), 13)
+		for range 2 {
+			resp := client.Do(req).(*kmsg.MetadataResponse)
+			require.EqualValues(t, fk.InvalidRequest, resp.ErrorCode)
+			require.Empty(t, resp.Brokers)
+		}
+	}, fk.Topic("orders", 1))
 }
 
 func TestHookWithoutALimitSeesEveryRequest(t *testing.T) {

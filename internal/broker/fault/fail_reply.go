@@ -28,7 +28,7 @@ func (w *ruleRun) failReply(rule *Rule, result protocol.Response) (protocol.Resp
 	if resp == nil { // swallowed
 		return result, nil
 	}
-	if !failsPart(rule, r) {
+	if !failsPart(rule, r) || failsDescription(rule, r) {
 		return w.in.ErrorResponse(r, code), nil
 	}
 	resp = copyResponse(resp) // it may share memory with the broker

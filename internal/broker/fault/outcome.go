@@ -48,6 +48,13 @@ type claim struct {
 // such as a topic that rejects all writes, and not one fault.
 func (c *claim) isLasting() bool { return c.rule.Times == 0 }
 
+// yieldsTo reports whether a later rule's claim may hide this one. An error with Times above 1 can recur
+// for the whole test, as in each fetch of a consumer, so a rule that waited for it might never act.
+func (c *claim) yieldsTo(later *claim) bool {
+	isRepeatedError := c.effect <= failsAboveEntries && c.rule.Times > 1
+	return c.isLasting() || (isRepeatedError && !later.isLasting())
+}
+
 // outcome holds the claims on one request, in the order of their rules.
 type outcome struct {
 	in     *Injector
@@ -101,25 +108,11 @@ func (o *outcome) mustWait(c *claim) bool {
 	}
 	takesEffect := o.resolve(append(o.claims, c))
 	for i, earlier := range o.claims {
-		if earlier.takesEffect && !takesEffect[i] && !o.yields(earlier, c) {
+		if earlier.takesEffect && !takesEffect[i] && !earlier.yieldsTo(c) {
 			return true
 		}
 	}
 	return !c.isLasting() && !takesEffect[len(o.claims)]
-}
-
-// yields reports whether a later rule's claim may hide an earlier one. An error with Times above 1 yields
-// if the later rule might otherwise never act. That is so in a fetch, where the error can recur for the
-// whole test, and if the later rule selects none of the failed entries, which are all that a client retries.
-func (o *outcome) yields(earlier, later *claim) bool {
-	if earlier.isLasting() {
-		return true
-	}
-	if earlier.effect != failsEntry || earlier.rule.Times == 1 || later.isLasting() {
-		return false
-	}
-	selectsRetry := slices.ContainsFunc(o.coveredBy(earlier), func(i int) bool { return o.selects(later, i) })
-	return o.r.Key == wire.Fetch || !selectsRetry
 }
 
 // failsNothingNew reports whether a claim is an error for partitions of a session, but covers none
