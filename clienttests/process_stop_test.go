@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -197,7 +198,10 @@ func writesAtStop(ctx context.Context, p *fakekafka.Process) error {
 	if err != nil {
 		return err
 	}
-	defer cl.Close()
+	// After a crash, ProduceSync can stay blocked until the client closes, which would outlast the bubble.
+	closeClient := sync.OnceFunc(cl.Close)
+	defer closeClient()
+	defer context.AfterFunc(p.Context(), closeClient)()
 	err = cl.ProduceSync(p.Context(), &kgo.Record{}).FirstErr()
 	<-ctx.Done()
 	return errors.Join(err, cl.ProduceSync(p.Context(), &kgo.Record{}).FirstErr())
