@@ -124,6 +124,18 @@ func TestRepeatedErrorOfAPartitionDoesNotKeepALaterRuleWaiting(t *testing.T) {
 	})
 }
 
+func TestRepeatedErrorCountsWhenALaterRuleSendsItsCode(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		k.On(fk.Produce).Partition(0).Times(2).Fail(fk.NotEnoughReplicas)
+		k.On(fk.Produce).Times(1).FailReply(fk.NotEnoughReplicas)
+		client := dialRaw(t, k, "c")
+		for _, want := range []fk.ErrorCode{fk.NotEnoughReplicas, fk.NotEnoughReplicas, 0} {
+			require.Equal(t, want, producedCodes(client.Do(produceTo(t, "orders", 0, 1)))[0])
+		}
+	}, fk.Topic("orders", 2))
+}
+
 // Kafka returns these errors for a whole topic or request, so one rule would be enough.
 func TestRulesForEachPartitionShareAWiderError(t *testing.T) {
 	t.Parallel()

@@ -48,11 +48,13 @@ type claim struct {
 // such as a topic that rejects all writes, and not one fault.
 func (c *claim) isLasting() bool { return c.rule.Times == 0 }
 
-// yieldsTo reports whether a later rule's claim may hide this one. An error with Times above 1 can recur
-// for the whole test, as in each fetch of a consumer, so a rule that waited for it might never act.
+// isRepeatedError reports whether the claim is a Fail with Times above 1.
+func (c *claim) isRepeatedError() bool { return c.effect <= failsAboveEntries && c.rule.Times > 1 }
+
+// yieldsTo reports whether a later rule's claim may hide this one. A repeated error can recur for the
+// whole test, as in each fetch of a consumer, so a rule that waited for it might never act.
 func (c *claim) yieldsTo(later *claim) bool {
-	isRepeatedError := c.effect <= failsAboveEntries && c.rule.Times > 1
-	return c.isLasting() || (isRepeatedError && !later.isLasting())
+	return c.isLasting() || (c.isRepeatedError() && !later.isLasting())
 }
 
 // outcome holds the claims on one request, in the order of their rules.

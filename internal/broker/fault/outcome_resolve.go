@@ -46,17 +46,20 @@ func (o *outcome) resolve(claims []*claim) []bool {
 // fulfills reports whether the result of an entry counts for a claim. Rules with the same outcome share
 // it, unless they form a sequence: they have Times and select the same entry.
 func (o *outcome) fulfills(result, c *claim, entry int) bool {
-	if result == c || result == nil || result.effect != c.effect {
+	if result == c || result == nil {
 		return result == c
 	}
-	code := c.rule.Action.Fail
-	if c.effect != losesReply && (code == nil || *code != *result.rule.Action.Fail) {
+	code, resultCode := c.rule.Action.Fail, result.rule.Action.Fail
+	hasSameCode := code != nil && resultCode != nil && *code == *resultCode
+	switch {
+	case result.effect != c.effect: // without this count, the client would get the error more often than Times
+		return hasSameCode && c.isRepeatedError()
+	case c.effect != losesReply && !hasSameCode:
 		return false
-	}
-	if c.effect.needsHandling() && (c.isLasting() || result.isLasting()) {
+	case c.effect.needsHandling() && (c.isLasting() || result.isLasting()):
 		return true
 	}
-	return code != nil && o.selects(c, entry) && !o.selects(result, entry)
+	return hasSameCode && o.selects(c, entry) && !o.selects(result, entry)
 }
 
 // replaces reports whether a claim on the response replaces an entry's result. An error for a part
