@@ -48,5 +48,9 @@ func (c *Conn) Abandoned() bool {
 		return true
 	}
 	sc, socket := c.nc.(syscall.Conn)
-	return socket && hungUp(sc)
+	if socket && hungUp(sc) {
+		return true
+	}
+	// The reader may have noticed in the meantime, and a socket that it has closed tells nothing.
+	return !c.IsOpen() && c.DroppedAt().IsZero()
 }
