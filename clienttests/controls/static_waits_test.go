@@ -75,6 +75,9 @@ func TestAwaitStableWaitsForARestartedStaticLeader(t *testing.T) {
 					g.AwaitStable(t, i+2)
 				}
 				before := countEvents(g, groups.EventRebalance)
+				// The leader's decision to rejoin races with this request. If it loses, the leader fetches and
+				// heartbeats during its slow callback, so that no broker can tell that it will rejoin.
+				k.On(fk.OffsetFetch).From("b").Optional().Delay(time.Millisecond)
 				leader.Restart()
 				if began := time.Now(); !c.rebalances {
 					g.AwaitStable(t, 1+len(c.others))
