@@ -35,7 +35,7 @@ import (
 const (
 	rootModule = "github.com/fakekafka/fakekafka"
 	testFolder = "kafkatest"
-	firstTests = "examples/kafkatest"
+	mainRecipe = "docs/package-main.md"
 
 	// copiedMark ends each replace line that comes from the user's files. A later run removes such
 	// a line if its original is gone, and keeps the lines that the user has added.
@@ -55,25 +55,60 @@ import _ %q
 
 // A client is a Kafka library that has a first test.
 type client struct {
-	module  string
-	adapter string // a folder of the checkout
-	test    string // a file in firstTests
+	name     string
+	module   string
+	adapter  string   // a folder of the checkout, or "" if the client has no adapter
+	test     string   // a file of the checkout
+	edits    []string // pairs of old and new text, which fit that file to the user's module
+	needsCgo bool
 }
 
 // clients is in the order of preference.
 var clients = []client{
-	{"github.com/twmb/franz-go", "clients/kgotest", "franzgo_test.go"},
-	{"github.com/IBM/sarama", "clients/saramatest", "sarama_test.go"},
-	{"github.com/segmentio/kafka-go", "clients/kafkagotest", "kafkago_test.go"},
+	{name: "franz-go", module: "github.com/twmb/franz-go", adapter: "clients/kgotest", test: "examples/kafkatest/franzgo_test.go"},
+	{name: "sarama", module: "github.com/IBM/sarama", adapter: "clients/saramatest", test: "examples/kafkatest/sarama_test.go"},
+	{name: "kafka-go", module: "github.com/segmentio/kafka-go", adapter: "clients/kafkagotest", test: "examples/kafkatest/kafkago_test.go"},
+	{
+		name: "Shopify/sarama", module: "github.com/Shopify/sarama", test: "clienttests/kafkatest/shopify_test.go",
+		edits: []string{"//go:build long\n\n", ""},
+	},
+	confluentAt(confluentV2),
+	confluentAt("github.com/confluentinc/confluent-kafka-go"),
+	confluentAt("gopkg.in/confluentinc/confluent-kafka-go.v1"),
+}
+
+const confluentV2 = "github.com/confluentinc/confluent-kafka-go/v2"
+
+// confluentAt returns confluent-kafka-go under one of its module paths.
+func confluentAt(module string) client {
+	// With the constraint "cgo", go test would omit the user's test silently if cgo is disabled.
+	edits := []string{"//go:build long && cgo && ", "//go:build "}
+	if module != confluentV2 {
+		edits = append(edits, confluentV2, module, "\tk := fakekafka.Start(t, ",
+			"\t// Kafka 4 removed request versions that confluent-kafka-go needs up to v1.7.\n"+
+				"\tk := fakekafka.Start(t, fakekafka.Version(\"3.9\"),\n\t\t")
+	}
+	return client{name: "confluent-kafka-go", module: module, test: "clienttests/kafkatest/confluent_test.go", edits: edits, needsCgo: true}
+}
+
+// firstTest returns the client's test as the user gets it.
+func (c client) firstTest(checkout string) (file, error) {
+	text, err := os.ReadFile(filepath.Join(checkout, c.test))
+	return file{path.Base(c.test), strings.NewReplacer(c.edits...).Replace(string(text))}, err
 }
 
 var (
 	moduleLine   = regexp.MustCompile(`(?m)^module (\S+)`)
 	goLine       = regexp.MustCompile(`(?m)^go \S+`)
+	goRelease    = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)
 	majorVersion = regexp.MustCompile(`^(?:gopkg\.in/.*\.|.*/)(v[1-9]\d*)(?:-unstable)?$`)
 	importable   = regexp.MustCompile(`^[A-Za-z0-9][\w.+~-]*$`)
 	needsQuotes  = regexp.MustCompile(`[\s"'\x60()[\]{},]|/[/*]`)
 	vendorFlag   = regexp.MustCompile(`-mod=vendor\b`)
+	lineComment  = regexp.MustCompile(`//.*`)
+
+	// godebugLines matches a directive or a block, without comments. One group has its settings.
+	godebugLines = regexp.MustCompile(`(?m)^\s*godebug(?:\s*\(([^)]*)\)|[ \t]+(\S+))`)
 
 	// replaceLine matches a directive or an entry of a block. Its groups are the text before the
 	// module, the left side, and the comment.
@@ -158,6 +193,29 @@ func run(dir, checkout string, out io.Writer) error {
 		return err
 	}
 
+	p.reportIgnored(out)
+	p.printNextSteps(out, needsTidy)
+	return nil
+}
+
+// reportIgnored warns about the written files that git would omit from a commit.
+func (p *project) reportIgnored(out io.Writer) {
+	if len(p.written) == 0 {
+		return
+	}
+	cmd := exec.Command("git", "check-ignore", "--")
+	cmd.Dir = p.module.dir
+	for _, f := range p.written {
+		cmd.Args = append(cmd.Args, path.Join(testFolder, f.name))
+	}
+	// The command fails if no file is ignored, and also without git or a repository.
+	if ignored, err := cmd.Output(); err == nil {
+		printList(out, "Warning: git ignores files of the test module, so a clone would lack them. To commit them, run:",
+			[]string{"git add -f " + strings.Join(strings.Fields(string(ignored)), " ")})
+	}
+}
+
+func (p *project) printNextSteps(out io.Writer, needsTidy bool) {
 	if p.needsWorkFile && filepath.IsAbs(os.Getenv("GOWORK")) {
 		fmt.Fprintln(out, "Unset GOWORK for the tests, because it overrides kafkatest/go.work.")
 	}
@@ -171,7 +229,10 @@ func run(dir, checkout string, out io.Writer) error {
 		test += " -mod=readonly"
 	}
 	fmt.Fprintln(out, "\t"+test)
-	return nil
+
+	recipe := strings.TrimPrefix(p.relative(filepath.Join(p.checkout, mainRecipe)), "../")
+	fmt.Fprintf(out, "\nTo test a consumer in package main, see %s.\n", recipe)
+	fmt.Fprintln(out, `"go test ./..." in your module skips kafkatest, so give it its own step in CI.`)
 }
 
 // A modFile is a go.mod or a go.work, as the flag -json of their edit commands prints it.
@@ -182,7 +243,9 @@ type modFile struct {
 	Replace []replacement
 	Use     []struct{ DiskPath string }
 
-	dir string
+	dir     string
+	release int      // N in the line "go 1.N"
+	godebug []string // the settings, as KEY=VALUE
 }
 
 type version struct{ Path, Version string }
@@ -208,7 +271,31 @@ func readModFile(kind, file string) (modFile, error) {
 	if err != nil {
 		return f, err
 	}
+	source, err := os.ReadFile(file) // the JSON lacks the godebug lines
+	if err != nil {
+		return f, err
+	}
+	f.release, f.godebug = releaseOf(string(source)), godebugSettings(string(source))
 	return f, json.Unmarshal(text, &f)
+}
+
+// releaseOf returns N for a go.mod with the line "go 1.N".
+func releaseOf(goMod string) int {
+	match := goRelease.FindStringSubmatch(goMod)
+	if match == nil {
+		return 16 // as the go command assumes
+	}
+	n, _ := strconv.Atoi(match[1]) // it has only digits
+	return n
+}
+
+// godebugSettings returns the settings in the godebug lines of a go.mod or a go.work.
+func godebugSettings(text string) []string {
+	var settings []string
+	for _, match := range godebugLines.FindAllStringSubmatch(lineComment.ReplaceAllString(text, ""), -1) {
+		settings = append(settings, strings.Fields(match[1]+match[2])...)
+	}
+	return settings
 }
 
 // resolve returns the absolute form of a folder that the file names.
@@ -225,6 +312,10 @@ type project struct {
 	checkout string
 	testDir  string
 	goFlags  string
+	hasCgo   bool
+
+	written         []file   // by this run
+	rejectedGodebug []string // the user's lines that the test module cannot have
 
 	workspace     modFile   // empty unless it uses the module
 	siblings      []modFile // the other modules of that workspace
@@ -252,17 +343,23 @@ func loadProject(dir, checkout string) (*project, error) {
 	}
 
 	// This command must see the user's GOWORK, which goCommand turns off.
-	cmd := exec.Command("go", "env", "-json", "GOWORK", "GOFLAGS")
+	cmd := exec.Command("go", "env", "-json", "GOWORK", "GOFLAGS", "CGO_ENABLED")
 	cmd.Dir = dir
 	text, err := output(cmd)
 	if err != nil {
 		return nil, err
 	}
-	var env struct{ GOWORK, GOFLAGS string }
+	var env struct {
+		GOWORK, GOFLAGS string
+		Cgo             string `json:"CGO_ENABLED"`
+	}
 	if err := json.Unmarshal(text, &env); err != nil {
 		return nil, err
 	}
-	p := &project{module: module, checkout: checkout, testDir: filepath.Join(dir, testFolder), goFlags: env.GOFLAGS}
+	p := &project{
+		module: module, checkout: checkout, testDir: filepath.Join(dir, testFolder),
+		goFlags: env.GOFLAGS, hasCgo: env.Cgo == "1",
+	}
 	if env.GOWORK == "" || env.GOWORK == "off" {
 		return p, nil
 	}
@@ -359,6 +456,33 @@ func (p *project) relative(dir string) string {
 	return "../" + filepath.ToSlash(rel)
 }
 
+// addOmittedRequirements adds the indirect requirements that a go.mod omits before Go 1.17.
+func (p *project) addOmittedRequirements() error {
+	if p.module.release >= 17 || len(p.module.Require) == 0 {
+		return nil
+	}
+	text, err := goCommand(p.module.dir, "list", "-m", "-mod=readonly", "-modfile=", "-f", "{{.Path}} {{.Version}}", "all")
+	if err != nil {
+		return err
+	}
+	// Many modules of that list provide no package. go.sum has only the hash of their go.mod. The
+	// file is missing if all modules are replaced by folders.
+	sums, _ := os.ReadFile(filepath.Join(p.module.dir, "go.sum"))
+	hashed := map[string]bool{}
+	for _, line := range strings.Split(string(sums), "\n") {
+		moduleAndVersion, _, _ := strings.Cut(line, " h1:")
+		hashed[moduleAndVersion] = true
+	}
+	for _, line := range strings.Split(strings.TrimSpace(string(text)), "\n") {
+		module, v, _ := strings.Cut(line, " ")
+		isListed := slices.ContainsFunc(p.module.Require, func(r requirement) bool { return r.Path == module })
+		if hashed[line] && !isListed {
+			p.module.Require = append(p.module.Require, requirement{module, v, true})
+		}
+	}
+	return nil
+}
+
 // client returns the client that the user's module requires. It prefers a direct requirement.
 func (p *project) client() client {
 	for _, indirect := range []bool{false, true} {
@@ -377,12 +501,13 @@ type file struct{ name, text string }
 
 // create writes a new test module.
 func (p *project) create(out io.Writer) error {
+	omittedErr := p.addOmittedRequirements() // the test module can work without them
 	c := p.client()
-	test, err := os.ReadFile(filepath.Join(p.checkout, firstTests, c.test))
+	test, err := c.firstTest(p.checkout)
 	if err != nil {
 		return err
 	}
-	files := []file{{c.test, string(test)}}
+	files := []file{test}
 	folder := smallestPackage(p.module.dir)
 	if folder != "" {
 		files = append(files, file{"versions.go", fmt.Sprintf(versionsFile, path.Join(p.module.Module.Path, folder))})
@@ -407,16 +532,104 @@ func (p *project) create(out io.Writer) error {
 	}
 
 	goMod, _ = editReplaceLines(goMod, p.replacements(p.relative))
-	files = append(files, p.workFile(goMod)...)
-	// go.mod is last, because it marks the module as complete for the next run.
-	if err := writeNew(p.testDir, append(files, file{"go.sum", goSum}, file{"go.mod", goMod})); err != nil {
+	if err := p.dropRejectedGodebug(goMod); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "Created kafkatest with a first test for %s.\n", path.Base(c.module))
-	if len(raised) > 0 {
-		printList(out, "It uses newer versions than your go.mod, which is unchanged:", raised)
+	goMod = withGodebug(goMod, p.module.godebug)
+	files = append(files, p.workFile(goMod)...)
+	// go.mod is last, because it marks the module as complete for the next run.
+	if err := p.write(append(files, file{"go.sum", goSum}, file{"go.mod", goMod})); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(out, "Created kafkatest with a first test for %s.\n", c.name)
+	printList(out, "It uses newer versions than your go.mod, which is unchanged:", raised)
+	if omittedErr != nil {
+		fmt.Fprintf(out, "Setup cannot check the versions of the modules that your go.mod omits: %v\n", omittedErr)
+	}
+	p.reportGodebug(out, releaseOf(goMod))
+	if c.needsCgo && !p.hasCgo {
+		fmt.Fprintf(out, "Warning: %s does not compile without cgo. Install a C compiler, and set CGO_ENABLED=1.\n", c.name)
 	}
 	return nil
+}
+
+// write creates files in the test module.
+func (p *project) write(files []file) error {
+	p.written = append(p.written, files...)
+	return writeNew(p.testDir, files)
+}
+
+// godebugSource returns the file from which Go takes the GODEBUG defaults of the user's module.
+func (p *project) godebugSource() modFile {
+	if p.workspace.dir != "" {
+		return p.workspace
+	}
+	return p.module
+}
+
+// dropRejectedGodebug moves the settings that the toolchain of the test module rejects to
+// rejectedGodebug. The user's module may have an older toolchain, whose settings Go has removed since.
+func (p *project) dropRejectedGodebug(goMod string) error {
+	probe, err := os.MkdirTemp("", "kafkatest-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(probe)
+	for _, f := range []*modFile{&p.module, &p.workspace} {
+		var accepted []string
+		for _, setting := range f.godebug {
+			text := withGodebug("module probe\n"+goLine.FindString(goMod)+"\n", []string{setting})
+			if err := os.WriteFile(filepath.Join(probe, "go.mod"), []byte(text), 0o666); err != nil {
+				return err
+			}
+			if _, err := goCommand(probe, "list", "-m", "-mod=mod", "-modfile="); err != nil {
+				p.rejectedGodebug = append(p.rejectedGodebug, "godebug "+setting)
+			} else {
+				accepted = append(accepted, setting)
+			}
+		}
+		f.godebug = accepted
+	}
+	return nil
+}
+
+// withGodebug returns a go.mod or a go.work with a godebug line for each setting after its go line.
+func withGodebug(text string, settings []string) string {
+	return goLine.ReplaceAllStringFunc(text, func(lines string) string {
+		for _, setting := range settings {
+			lines += "\n\ngodebug " + setting
+		}
+		return lines
+	})
+}
+
+// reportGodebug prints how the GODEBUG defaults of a new test module differ from the user's.
+func (p *project) reportGodebug(out io.Writer, release int) {
+	printList(out, "Its Go release rejects these lines, so it omits them:", p.rejectedGodebug)
+	// Setup adds no "default" setting for an older go line, because bubbles need that of Go 1.23 or later.
+	source := p.godebugSource()
+	selectsDefaults := slices.ContainsFunc(source.godebug, func(s string) bool { return strings.HasPrefix(s, "default=") })
+	if source.release < release && !selectsDefaults {
+		fmt.Fprintf(out, "It has the GODEBUG defaults of Go 1.%d, and not those of your go line.\n", release)
+	}
+}
+
+// reportMissingGodebug prints the user's settings that a file of an existing test module lacks.
+// Adding them could fail tests that pass, and the user may have removed them for that reason.
+func (p *project) reportMissingGodebug(out io.Writer, name string, settings []string) {
+	text, err := os.ReadFile(filepath.Join(p.testDir, name))
+	if err != nil {
+		return // only a workspace needs go.work
+	}
+	present := godebugSettings(string(text))
+	var missing []string
+	for _, setting := range settings {
+		if !slices.Contains(present, setting) {
+			missing = append(missing, "godebug "+setting)
+		}
+	}
+	printList(out, path.Join(testFolder, name)+" lacks these lines of your project:", missing)
 }
 
 // checkFolder fails if the test module would take Go files away from the user's module. It accepts
@@ -457,7 +670,7 @@ func (p *project) tidy(draft string, c client, sources []file) (goMod, goSum str
 	goMod = fmt.Sprintf("module %s\n\n%s\n\n", testModule+draftSuffix, goLine.Find(ours))
 	// With these requirements, the client has the user's version or the adapter's minimum. Without
 	// them, go mod tidy would select the newest version.
-	goMod += fmt.Sprintf("require (\n%s %s.0.0\n%s/%s v0.0.0\n)\n", name, major, rootModule, c.adapter)
+	goMod += fmt.Sprintf("require (\n%s %s.0.0\n%s v0.0.0\n)\n", name, major, path.Join(rootModule, c.adapter))
 	for _, v := range p.module.Exclude {
 		goMod += fmt.Sprintf("\nexclude %s\n", v)
 	}
@@ -515,7 +728,7 @@ func (p *project) workFile(goMod string) []file {
 	if !p.needsWorkFile || exists(filepath.Join(p.testDir, "go.work")) {
 		return nil
 	}
-	return []file{{"go.work", goLine.FindString(goMod) + "\n\nuse .\n"}}
+	return []file{{"go.work", withGodebug(goLine.FindString(goMod)+"\n\nuse .\n", p.godebugSource().godebug)}}
 }
 
 // update rewrites the replace lines of an existing test module, and reports whether any has changed.
@@ -531,13 +744,18 @@ func (p *project) update(out io.Writer) (bool, error) {
 	if !strings.Contains(string(old), rootModule) {
 		return false, fmt.Errorf("%s belongs to a module that does not use fakekafka; rename its folder", name)
 	}
+	if err := p.dropRejectedGodebug(string(old)); err != nil {
+		return false, err
+	}
 	// Go cannot run the tests without this file if the user has created a workspace since the first run.
 	if work := p.workFile(string(old)); work != nil {
-		if err := writeNew(p.testDir, work); err != nil {
+		if err := p.write(work); err != nil {
 			return false, err
 		}
 		fmt.Fprintln(out, "Created kafkatest/go.work, because your workspace does not use the test module.")
 	}
+	p.reportMissingGodebug(out, "go.mod", p.module.godebug)
+	p.reportMissingGodebug(out, "go.work", p.godebugSource().godebug)
 	text, changes := editReplaceLines(string(old), p.replacements(p.relative))
 	if len(changes) == 0 {
 		fmt.Fprintln(out, "The replace lines in kafkatest/go.mod are up to date.")
@@ -719,8 +937,11 @@ func quote(s string) string {
 	return s
 }
 
+// printList prints nothing for an empty list.
 func printList(out io.Writer, heading string, lines []string) {
-	fmt.Fprintf(out, "%s\n\t%s\n", heading, strings.Join(lines, "\n\t"))
+	if len(lines) > 0 {
+		fmt.Fprintf(out, "%s\n\t%s\n", heading, strings.Join(lines, "\n\t"))
+	}
 }
 
 func exists(name string) bool {

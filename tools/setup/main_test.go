@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
+	"go/format"
 	"io/fs"
 	"maps"
 	"os"
@@ -26,7 +27,15 @@ const (
 	franzGo   = "github.com/twmb/franz-go"
 	sarama    = "github.com/IBM/sarama"
 	kafkaGo   = "github.com/segmentio/kafka-go"
+	shopify   = "github.com/Shopify/sarama"
+	confluent = "github.com/confluentinc/confluent-kafka-go"
 	billing   = "module example.com/billing\ngo 1.21\n"
+
+	// lastLines end the output of each run in the top folder of a repository.
+	lastLines = `
+To test a consumer in package main, see third_party/fakekafka/docs/package-main.md.
+"go test ./..." in your module skips kafkatest, so give it its own step in CI.
+`
 )
 
 // A tree maps the slash-separated names of files to their contents.
@@ -71,35 +80,56 @@ func stubCheckout(t *testing.T) tree {
 		"tools/setup/main.go": string(source),
 	}
 	for _, c := range clients {
+		if c.adapter == "" { // setup edits these tests, so the stub has the real ones
+			test, err := os.ReadFile(filepath.Join("../..", c.test))
+			require.NoError(t, err)
+			files[c.test] = string(test)
+			continue
+		}
 		files[c.adapter+"/go.mod"] = module("/"+c.adapter, c.module)
 		files[c.adapter+"/a.go"] = fmt.Sprintf("package a; import _ %q", c.module)
-		files[firstTests+"/"+c.test] = fmt.Sprintf("package kafkatest; import (_ %q; _ %q; _ %q)",
+		files[c.test] = fmt.Sprintf("package kafkatest; import (_ %q; _ %q; _ %q)",
 			rootModule+"/fakekafka", rootModule+"/"+c.adapter, c.module)
 	}
 	return files
 }
 
-// useProxy makes a folder the only source of modules. It has v1.0.0 to v1.3.0 of each.
+// useProxy makes a folder the only source of modules. It has four minor versions of each.
+// example.com/wrapper imports v1.0.0 of sarama and example.com/lib.
 func useProxy(t *testing.T) {
 	proxy := t.TempDir()
-	for _, module := range []string{franzGo, sarama, kafkaGo, "example.com/lib", "example.com/driver"} {
+	modules := []string{"example.com/lib", "example.com/driver", "example.com/wrapper"}
+	for _, c := range clients {
+		modules = append(modules, c.module)
+	}
+	escape := strings.NewReplacer("IBM", "!i!b!m", "Shopify", "!shopify").Replace
+	for _, module := range modules {
+		contents := tree{"go.mod": "module " + module + "\ngo 1.16\n", "p.go": "package p", "kafka/p.go": "package kafka"}
+		if module == "example.com/wrapper" {
+			contents["go.mod"] = "module " + module + "\nrequire (\nexample.com/lib v1.0.0\n" + sarama + " v1.0.0\n)\n"
+			contents["p.go"] = `package p; import (_ "example.com/lib"; _ "` + sarama + `")`
+		}
+		major := "v1"
+		if strings.HasSuffix(module, "/v2") {
+			major = "v2"
+		}
 		files := tree{}
-		for _, version := range []string{"v1.0.0", "v1.1.0", "v1.2.0", "v1.3.0"} {
-			goMod := "module " + module + "\ngo 1.21\n"
+		for minor := range 4 {
+			version := fmt.Sprintf("%s.%d.0", major, minor)
 			var archive bytes.Buffer
 			w := zip.NewWriter(&archive)
-			for name, text := range (tree{"go.mod": goMod, "p.go": "package p"}) {
+			for name, text := range contents {
 				f, err := w.Create(module + "@" + version + "/" + name)
 				require.NoError(t, err)
 				_, err = f.Write([]byte(text))
 				require.NoError(t, err)
 			}
 			require.NoError(t, w.Close())
-			files[version+".mod"], files[version+".zip"] = goMod, archive.String()
+			files[version+".mod"], files[version+".zip"] = contents["go.mod"], archive.String()
 			files[version+".info"] = fmt.Sprintf(`{"Version": %q}`, version)
 			files["list"] += version + "\n"
 		}
-		files.write(t, filepath.Join(proxy, strings.Replace(module, "IBM", "!i!b!m", 1), "@v"))
+		files.write(t, filepath.Join(proxy, escape(module), "@v"))
 	}
 	t.Setenv("GOPROXY", "file:///"+strings.TrimPrefix(filepath.ToSlash(proxy), "/"))
 	t.Setenv("GOMODCACHE", t.TempDir())
@@ -191,11 +221,17 @@ func (r repository) addTest(imports string) {
 
 func TestNewProject(t *testing.T) {
 	r := newRepository(t, ".", tree{"go.mod": billing})
-	require.Equal(t, "Created kafkatest with a first test for franz-go.\nNext, run:\n\n\tgo -C kafkatest test\n", r.setUp())
+	require.Equal(t, `Created kafkatest with a first test for franz-go.
+It has the GODEBUG defaults of Go 1.26, and not those of your go line.
+Next, run:
+
+	go -C kafkatest test
+`+lastLines, r.setUp())
+	require.NotContains(t, r.goCommand("list", "./..."), "kafkatest")
 	r.requireLoads()
 	files := r.testModule()
 	require.Equal(t, []string{"./", "franzgo_test.go", "go.mod", "go.sum"}, slices.Sorted(maps.Keys(files)))
-	require.Equal(t, stubCheckout(t)[firstTests+"/franzgo_test.go"], files["franzgo_test.go"])
+	require.Equal(t, stubCheckout(t)["examples/kafkatest/franzgo_test.go"], files["franzgo_test.go"])
 	require.Equal(t, "v1.1.0", r.version(franzGo), "the tested minimum, and not the newest version")
 	require.Contains(t, files["go.mod"], "module example.com/billing/kafkatest\n")
 	require.Contains(t, files["go.mod"], "example.com/billing => ../\n")
@@ -207,12 +243,18 @@ func TestNewProject(t *testing.T) {
 
 func TestRealCheckoutHasTheFiles(t *testing.T) {
 	for _, c := range clients {
-		test, err := os.ReadFile(filepath.Join("../..", firstTests, c.test))
+		test, err := c.firstTest("../..")
 		require.NoError(t, err)
-		require.Contains(t, string(test), `"`+c.module)
-		require.Contains(t, string(test), `"`+rootModule+"/"+c.adapter+`"`)
-		require.Contains(t, publicModules("../.."), c.adapter)
+		require.Contains(t, test.text, `"`+c.module)
+		formatted, err := format.Source([]byte(test.text))
+		require.NoError(t, err)
+		require.Equal(t, string(formatted), test.text)
+		if c.adapter != "" {
+			require.Contains(t, test.text, `"`+rootModule+"/"+c.adapter+`"`)
+			require.Contains(t, publicModules("../.."), c.adapter)
+		}
 	}
+	require.FileExists(t, filepath.Join("../..", mainRecipe))
 	require.Subset(t, publicModules("../.."), []string{".", "realkafka", "clients/testcontainers"})
 }
 
@@ -234,13 +276,149 @@ func TestFirstTestUsesTheProjectsClient(t *testing.T) {
 	}
 }
 
+func TestFirstTestWithoutAnAdapter(t *testing.T) {
+	for _, c := range []struct {
+		module, version, imported, test string
+		needsKafka3                     bool
+	}{
+		{shopify, "v1.0.0", shopify, "shopify_test.go", true},
+		{confluent + "/v2", "v2.1.0", confluent + "/v2/kafka", "confluent_test.go", false},
+		{confluent, "v1.2.0", confluent + "/kafka", "confluent_test.go", true},
+		{"gopkg.in/confluentinc/confluent-kafka-go.v1", "v1.2.0", "gopkg.in/confluentinc/confluent-kafka-go.v1/kafka", "confluent_test.go", true},
+	} {
+		t.Run(c.module, func(t *testing.T) {
+			requires := fmt.Sprintf("require %s %s\nrequire %s v1.2.0 // indirect\n", c.module, c.version, franzGo)
+			r := newRepository(t, ".", tree{"go.mod": billing + requires})
+			r.setUp()
+			r.requireLoads()
+			require.Equal(t, c.version, r.version(c.module))
+			require.Contains(t, strings.Fields(r.goCommand("-C", "kafkatest", "list", "-tags=", "-f", `{{join .TestImports " "}}`)), c.imported)
+			require.Equal(t, c.needsKafka3, strings.Contains(r.testModule()[c.test], `fakekafka.Version("3.9")`))
+		})
+	}
+}
+
+func TestDisabledCgoIsReported(t *testing.T) {
+	for _, c := range []struct {
+		requires, cgo string
+		warns         bool
+	}{
+		{confluent + " v1.2.0", "0", true},
+		{confluent + " v1.2.0", "1", false},
+		{shopify + " v1.2.0", "0", false},
+	} {
+		t.Run(c.requires+" "+c.cgo, func(t *testing.T) {
+			r := newRepository(t, ".", tree{"go.mod": billing + "require " + c.requires})
+			t.Setenv("CGO_ENABLED", c.cgo)
+			require.Equal(t, c.warns, strings.Contains(r.setUp(), "CGO_ENABLED=1"))
+		})
+	}
+}
+
+// Before Go 1.17, go.mod omits the modules that only a dependency imports.
+func TestOmittedRequirementsCount(t *testing.T) {
+	for name, goLine := range map[string]string{"go 1.16": "go 1.16\n", "no go line": ""} {
+		t.Run(name, func(t *testing.T) {
+			goMod := tree{"go.mod": "module example.com/billing\n" + goLine + "require example.com/wrapper v1.0.0\n"}
+			r := newRepository(t, ".", tree{"go.mod": goMod["go.mod"], "b.go": `package b; import _ "example.com/wrapper"`})
+			r.goCommand("mod", "tidy", "-go=1.16")
+			goMod.write(t, r.dir)
+			out := r.setUp()
+			require.Contains(t, out, "a first test for sarama")
+			require.Contains(t, out, "\texample.com/lib v1.0.0 => v1.1.0\n\t"+sarama+" v1.0.0 => v1.1.0\n")
+			require.NotContains(t, out, "cannot check")
+		})
+	}
+}
+
+func TestUnknownRequirementsAreReported(t *testing.T) {
+	r := newRepository(t, ".", tree{"go.mod": "module example.com/billing\ngo 1.16\nrequire example.com/wrapper v1.0.0\n"})
+	require.Contains(t, r.setUp(), "cannot check") // go.sum is missing
+	r.requireLoads()
+}
+
+// defaultGODEBUG returns the settings with which the test module's tests start.
+func (r repository) defaultGODEBUG() string {
+	return r.goCommand("-C", "kafkatest", "list", "-test", "-f", "{{.DefaultGODEBUG}}")
+}
+
+func TestGodebugLinesAreCopied(t *testing.T) {
+	const lines = "godebug panicnil=1 // why\r\n// godebug tlssha1=1\ngodebug (\n\t// a=b\n\trandseednop=0\n)\n"
+	for _, c := range []struct {
+		name, want string
+		files      tree
+	}{
+		{"go.mod", "panicnil=1,randseednop=0", tree{"go.mod": billing + lines}},
+		{"go.work overrides go.mod", "tlssha1=1", tree{"go.mod": billing + lines, "go.work": "go 1.23\nuse .\ngodebug tlssha1=1\n"}},
+		{"workspace of other modules", "panicnil=1,randseednop=0", tree{"go.mod": billing + lines, "go.work": "go 1.23\ngodebug tlssha1=1\n"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRepository(t, ".", c.files)
+			r.setUp()
+			r.requireLoads()
+			require.Equal(t, c.want, r.defaultGODEBUG())
+			require.NotContains(t, r.setUp(), "godebug")
+		})
+	}
+}
+
+func TestOtherGodebugDefaultsAreReported(t *testing.T) {
+	for lines, differs := range map[string]bool{"go 1.25.3": true, "go 1.26": false, "go 1.24\ngodebug default=go1.23": false} {
+		t.Run(lines, func(t *testing.T) {
+			r := newRepository(t, ".", tree{"go.mod": "module example.com/billing\n" + lines + "\n"})
+			require.Equal(t, differs, strings.Contains(r.setUp(), "GODEBUG defaults"))
+		})
+	}
+}
+
+// Go 1.23 has the setting tlskyber, and later releases reject it.
+func TestRemovedGodebugSettingIsOmitted(t *testing.T) {
+	r := newRepository(t, ".", tree{"go.mod": billing + "godebug tlskyber=0\ngodebug panicnil=1\n"})
+	require.Contains(t, r.setUp(), "so it omits them:\n\tgodebug tlskyber=0\n")
+	require.Equal(t, "panicnil=1", r.defaultGODEBUG())
+	require.NotContains(t, r.setUp(), "godebug")
+}
+
+func TestSecondRunReportsNewGodebugLines(t *testing.T) {
+	r := newRepository(t, ".", tree{"go.mod": billing + "godebug panicnil=1\n"})
+	r.setUp()
+	want := r.testModule()
+	tree{"go.mod": billing + "godebug panicnil=1\ngodebug asynctimerchan=1\n"}.write(t, r.dir)
+	require.Contains(t, r.setUp(), "kafkatest/go.mod lacks these lines of your project:\n\tgodebug asynctimerchan=1\nThe replace")
+	require.Equal(t, want, r.testModule())
+}
+
+func TestIgnoredFilesAreReported(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("needs git")
+	}
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	for patterns, want := range map[string]string{
+		"go.work":                     "kafkatest/go.work",
+		"*test":                       "kafkatest/franzgo_test.go kafkatest/go.work kafkatest/go.sum kafkatest/go.mod",
+		"go.work\n!kafkatest/go.work": "",
+	} {
+		t.Run(patterns, func(t *testing.T) {
+			r := newRepository(t, ".", tree{"go.mod": billing, "go.work": "go 1.21\nuse .\n", ".gitignore": patterns})
+			require.NoError(t, exec.Command("git", "init", r.top).Run())
+			if want == "" {
+				require.NotContains(t, r.setUp(), "git ignores")
+				return
+			}
+			require.Contains(t, r.setUp(), "\tgit add -f "+want+"\n")
+			require.NoError(t, os.Remove(filepath.Join(r.dir, "kafkatest", "go.work")))
+			require.Contains(t, r.setUp(), "\tgit add -f kafkatest/go.work\n", "a later run writes only this file")
+		})
+	}
+}
+
 func TestVersionsAreKeptOrReported(t *testing.T) {
 	const requires = "require (\nexample.com/driver v1.0.0\nexample.com/lib v1.0.0\n" + sarama + " v1.0.0\n)\n"
 	for _, name := range []string{"billing", "main"} {
 		t.Run("package "+name, func(t *testing.T) {
 			r := newRepository(t, ".", tree{"go.mod": billing + requires, "b.go": "package " + name})
 			require.Contains(t, r.setUp(), "It uses newer versions than your go.mod, which is unchanged:\n"+
-				"\texample.com/lib v1.0.0 => v1.1.0\n\t"+sarama+" v1.0.0 => v1.1.0\nNext")
+				"\texample.com/lib v1.0.0 => v1.1.0\n\t"+sarama+" v1.0.0 => v1.1.0\nIt has")
 			r.requireLoads()
 			r.addTest(`_ "example.com/driver"`)
 			require.Equal(t, "v1.0.0", r.version("example.com/driver"))
@@ -396,7 +574,7 @@ Next, run:
 
 	go -C kafkatest mod tidy
 	go -C kafkatest test
-`, r.setUp())
+`+lastLines, r.setUp())
 	want["go.mod"] = strings.NewReplacer("../old", "../new", "replace example.com/gone => ../gone // copied by setup\n", "").
 		Replace(want["go.mod"]) + "\nreplace example.com/added => ../added // copied by setup\n"
 	require.Equal(t, want, r.testModule())
