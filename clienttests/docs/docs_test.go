@@ -91,10 +91,11 @@ var (
 	replaces = regexp.MustCompile(`(?m)^    go mod edit -replace (\S+)=`)
 )
 
-// projectPages show whole projects. Each has its own test here, or in the Python package's test_docs.py.
+// projectPages show whole projects. Each has its own test here, in tools/modules/published.sh, or in
+// the Python package's test_docs.py.
 var projectPages = []string{
 	"tutorial.md", "test-your-service.md", "more-services.md", "recipes.md", "shared-clusters.md", "replace-container.md",
-	"java.md", "node.md", "python.md",
+	"java.md", "node.md", "python.md", "package-main.md",
 }
 
 // manual returns the paths of the pages in docs and in its folders.

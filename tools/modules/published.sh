@@ -89,7 +89,7 @@ GO
 follow_page() { # PAGE FIRST_HEADING END_HEADING
   local line file='' tests=0
   # shellcheck disable=SC2016 # Markdown's backquotes
-  local named='`([a-z_/]+\.go)`:$' command='^    (git|go|mkdir|cd|cp|\.\./[^ ]+) '
+  local named='`([a-z_/]+\.go)`:$' command='^    (git|go|mkdir|cd|cp|PROGRAM_COVERAGE=[^ ]+|\.\./[^ ]+) '
   while IFS= read -r line; do
     if [[ $line =~ $named ]]; then
       file=${BASH_REMATCH[1]}
@@ -168,6 +168,30 @@ check_test_module_route() {
   check_users_unaffected
 }
 
+check_program_fails() { # EDIT TEST TEXT: with that sed command applied to the program, the test must print the text
+  sed "$1" "$tmp/program.go" > ../cmd/billing/main.go
+  if go test -count=1 -run "$2" > "$tmp/log" 2>&1; then die "$2 passes after $1"; fi
+  grep -qF "$3" "$tmp/log" || die "$2 does not fail with '$3': $(cat "$tmp/log")"
+}
+
+check_package_main() {
+  local page=$tmp/package-main.md module message
+  # Another program on this machine may have Kafka's port.
+  sed "s/localhost:9092/127.92.$((RANDOM % 256)).1:29192/" "$docs/package-main.md" > "$page"
+  new_project
+  # With the versions of the test module, the client is not compiled again.
+  for module in twmb/franz-go{,/pkg/kmsg} klauspost/compress pierrec/lz4/v4; do require_like clients/kgotest "github.com/$module"; done
+  run "$(commands "$readme" 'git -c ' | grep -v ' test$')"
+  grep -qF third_party/fakekafka/docs/package-main.md "$tmp/log" || die "the setup command does not name the recipe"
+  follow_page "$page" 'The program' 'the end of the page'
+  grep -Eq "^$project/cmd/billing/main.go:.* [1-9][0-9]*\$" program.cover || die "the recipe measures no coverage"
+  cp ../cmd/billing/main.go "$tmp/program.go"
+  message=$(grep '^process "worker"' "$page")
+  check_program_fails 's/, syscall.SIGTERM/, syscall.SIGHUP/' TestProgram "$message"
+  check_program_fails 's/"due: "/"paid: "/' TestFixedAddress '"ada"="paid: 12.50"'
+  echo "the recipe for package main passes, and fails for a broken program"
+}
+
 check_main_module_route() { # HEADING
   new_project
   echo "package billing; import _ \"$root/fakekafka\"" > billing_test.go
@@ -184,6 +208,7 @@ check_published() ( # needs the command in GOBIN
   check_setup_with_client saramatest github.com/IBM/sarama{,} TestSarama
   check_setup_with_client kafkagotest github.com/segmentio/kafka-go{,} TestKafkaGo
   check_manual_route
+  check_package_main
   echo "go install and an importer's go mod tidy work after fakekafka run and after a test module"
   check_main_module_route 'Replace lines'
   check_user_fails install_command 'replace directives'
