@@ -12,6 +12,7 @@ import (
 func TestSarama(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.NoProcessErrors())
 	k.Go("worker", runSarama)
+	k.Group("billing").AwaitFetching(t)
 
 	k.Topic("orders").Produce(fakekafka.KV("ada", "12.50"))
 	k.Topic("receipts").AwaitRecords(t, fakekafka.InOrder(fakekafka.KV("ada", "paid: 12.50")))
