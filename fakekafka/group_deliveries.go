@@ -10,7 +10,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -39,7 +38,7 @@ func (g *Group) Skipped() []string {
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	if g.snapshot().Protocol == groupstate.Share {
+	if g.isShare() {
 		g.requireNoRecords(tb, "every record to be offered to a member", g.k.embedded().Shares.Skipped)
 		return
 	}
@@ -107,16 +106,21 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	return result
 }
 
-// checkKnown returns an error for a group that no client has used, so that a misspelled name cannot pass.
+// checkKnown is checkUsed for an assertion that does not apply to a share group.
 func (g *Group) checkKnown() error {
-	var known, used, share bool
-	g.k.core.Backend.Look(func() {
-		lg, exists := g.k.embedded().Groups.Ledger().Group(g.id)
-		known, used, share = exists, lg.IsUsed(), g.checkShare() == nil
-	})
-	if share {
+	if g.isShare() {
 		return g.wrapError(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets"))
 	}
+	return g.checkUsed()
+}
+
+// checkUsed returns an error for a group that no client has used, so that a misspelled name cannot pass.
+func (g *Group) checkUsed() error {
+	var known, used bool
+	g.k.core.Backend.Look(func() {
+		lg, exists := g.k.embedded().Groups.Ledger().Group(g.id)
+		known, used = exists, lg.IsUsed()
+	})
 	if !known {
 		return g.explainMembers(errors.New("wanted a group to check; got: no such group"), 1)
 	}

@@ -39,7 +39,8 @@ func (g *Group) fetching(ctx context.Context, settle func()) error {
 // produced from now on reaches it, even with auto.offset.reset=latest. It keeps waiting while none
 // of the group's topics has been created. It waits for a starting process as [Group.AwaitLag] does.
 //
-// After an eager rebalance a member must fetch again, even a partition that it owned before. A
+// After an eager rebalance a member must fetch again, even a partition that it owned before. After a
+// member has rejoined a share group, its earlier fetch must end, for at most half of [WaitLimit]. A
 // member does not count as fetching if its client is disconnected or paused, or has stopped
 // fetching a partition although it has no records left to process.
 //

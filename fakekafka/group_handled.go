@@ -8,7 +8,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // MarkHandled reports that the application has finished the record at this offset, for
@@ -47,7 +46,7 @@ func (g *Group) RequireHandled(tb testing.TB) {
 // RequireHandledOnce is [Group.RequireHandled], and also fails if [Group.MarkHandled] has reported a
 // record more than once. That happens, for example, if a removed member and its successor both
 // handle the record. If the group was sent records and MarkHandled was never called, it fails with
-// "cannot check".
+// "cannot check". Records that a share group has archived need no report.
 //
 // It counts every report, even one in a transaction that aborts or after an offset reset. A handler
 // that ignores duplicates should therefore report a record only when it applies the record's effect.
@@ -56,15 +55,15 @@ func (g *Group) RequireHandledOnce(tb testing.TB) {
 	tb.Helper()
 	wanted := g.k.pick("wanted one MarkHandled for every record, before its commit",
 		"wanted every record marked as handled once, before its commit")
-	g.requireReports(tb, wanted, (*ledger.Group).NotHandledOnce)
+	g.requireReports(tb, wanted, func(lg *ledger.Group) []ledger.Finding {
+		return lg.NotHandledOnce(g.k.embedded().Shares.Undecided(g.id)...)
+	})
 }
 
 func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.Group) []ledger.Finding) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	if g.snapshot().Protocol != groupstate.Share {
-		fatalIfError(tb, g.checkKnown())
-	}
+	fatalIfError(tb, g.checkUsed())
 	fatalIfError(tb, g.checkLimit())
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
 		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")

@@ -74,7 +74,8 @@ const (
 	// Everything blocks all requests, as if the process hung.
 	Everything PauseScope = iota
 	// GroupTraffic blocks only heartbeats, joins and commits. The client still fetches and produces,
-	// like a zombie, except on a connection on which a group request is blocked.
+	// like a zombie, except on a connection on which a group request is blocked. A share consumer
+	// still acknowledges.
 	GroupTraffic
 )
 

@@ -114,7 +114,7 @@ func (g *Group) ArchivedRecords() (texts []string) {
 }
 
 // RequireNothingArchived fails the test if [Group.ArchivedRecords] is not empty or the group is not
-// a share group.
+// a share group that a client has used.
 func (g *Group) RequireNothingArchived(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -130,12 +130,22 @@ func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group s
 		found := find(g.id, g.topics())
 		return len(found) == 0, strings.Join(few(found, "ranges"), "\n    ")
 	})))
+	fatalIfError(tb, g.checkUsed())
 	fatalIfError(tb, g.checkLimit())
+}
+
+// isShare reports whether the group is a share group, or was one when it was deleted.
+func (g *Group) isShare() bool {
+	return readLedger(g, func(lg *ledger.Group) bool { return lg.Ownership.IsShare() })
 }
 
 // checkShare returns an error unless the group is a share group. It runs on the control loop.
 func (g *Group) checkShare() error {
-	if shard := g.k.embedded().Groups.ShardOf(g.id); shard != nil && shard.IsShareGroup(g.id) {
+	co := g.k.embedded().Groups
+	if shard := co.ShardOf(g.id); shard != nil && shard.IsShareGroup(g.id) {
+		return nil
+	}
+	if g.k.core.Backend.Unled(g.id) && co.Ledger().Ownership(g.id).IsShare() { // the state of its records is still known
 		return nil
 	}
 	if s, ok := g.k.core.Backend.GroupState(g.id); ok {

@@ -7,10 +7,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // shareConsumer returns a member of the share group "g".
@@ -175,5 +178,139 @@ func TestRestoredMarkersAreNotArchivedRecords(t *testing.T) {
 		f.shareConsumer("w").PollFetches(t.Context()).Records()[0].Ack(kgo.AckReject)
 		f.g.AwaitArchived(t, "in", 0, 0, 1)
 	})
-	require.Equal(t, []string{"in-0 offset 0 (delivery 1): archived before a restart"}, start(t, 1, dir).g.ArchivedRecords())
+	g := start(t, 1, dir).g
+	require.Equal(t, []string{"in-0 offset 0 (delivery 1): archived before a restart"}, g.ArchivedRecords())
+	g.RequireHandledOnce(t)
+}
+
+func TestDeletedMarkersAreNotArchivedRecords(t *testing.T) {
+	for name, c := range map[string]struct {
+		isolation string
+		end       kgo.TransactionEndTry
+		want      []string
+	}{
+		"committed":                {"read_committed", kgo.TryCommit, []string{"in-0 offset 1: deleted from the log"}},
+		"aborted":                  {"read_committed", kgo.TryAbort, nil},
+		"aborted, but deliverable": {"read_uncommitted", kgo.TryAbort, []string{"in-0 offset 1: deleted from the log"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, f fixture) {
+				f.g.SetConfig("share.isolation.level", c.isolation)
+				typed := typedFixture{f, "share"}
+				a := typed.start(finish)
+				typed.process(1)
+				a.Stop()
+				f.begin()(c.end)
+				f.k.FastForward(8 * 24 * time.Hour)
+				require.Equal(t, c.want, f.g.ArchivedRecords())
+			})
+		})
+	}
+}
+
+// librdkafka leaves a marker unacknowledged if it arrives alone. Here the test does, by blocking the client.
+func TestUnacknowledgedMarker(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.g.SetConfig("share.delivery.count.limit", "2")
+		cl := f.shareConsumer("a")
+		f.g.AwaitFetching(t)
+		end := f.begin()
+		cl.PollFetches(t.Context()).Records()[0].Ack(kgo.AckReject)
+		f.g.AwaitArchived(t, "in", 0, 0)
+		defer f.g.Hold(fakekafka.Commit).Release()
+		end(kgo.TryCommit)
+
+		f.g.AwaitAcquired(t, "in", 0, 1)
+		f.g.RequireLag(t, 0)
+		f.g.RequireHandledOnce(t)
+		f.k.FastForward(31 * time.Second)
+		f.shareConsumer("b")
+		f.g.AwaitDeliveryCount(t, "in", 0, 1, 2)
+		f.k.FastForward(31 * time.Second)
+		d, err := f.g.Delivery("in", 0, 1)
+		require.NoError(t, err)
+		require.Equal(t, sharepartition.DeliveryLimit, d.Cause)
+		require.Equal(t, []string{"in-0 offset 0 (delivery 1): rejected"}, f.g.ArchivedRecords())
+	})
+}
+
+func TestArchivedRecordsNeedNoReport(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		cl := f.shareConsumer("w")
+		f.g.AwaitFetching(t)
+		f.fill(1)
+		record := cl.PollFetches(t.Context()).Records()[0]
+		f.fails(f.g.RequireHandledOnce, "w: cannot check in-0")
+		record.Ack(kgo.AckReject)
+		f.g.AwaitLag(t, 0)
+		cl.Close()
+		f.fill(1) // no member is sent this one
+		f.g.RequireHandledOnce(t)
+	})
+}
+
+func TestDeletedRecordCountsAsLagWhileItIsAcquired(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.g.SetConfig("share.auto.offset.reset", "earliest")
+		f.begin()(kgo.TryCommit)
+		defer f.g.Hold(fakekafka.Commit).Release()
+		f.shareConsumer("w")
+		f.g.AwaitAcquired(t, "in", 0, 0, 1)
+		_, err := kadm.NewClient(f.client("admin")).DeleteRecords(t.Context(), kadm.Offsets{"in": {0: {Topic: "in", At: 2}}})
+		require.NoError(t, err)
+		f.g.RequireLag(t, 1)
+	})
+}
+
+func TestFetchFromBeforeARejoinDelaysAwaitFetchingOnlyForAWhile(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		typedFixture{f, "share"}.start(finish, kgo.FetchMaxWait(12*time.Second))
+		f.g.Member("a").Evict()
+		f.g.AwaitFetching(t)
+		require.Contains(t, f.k.Timeline(), "a has joined again, and its earlier fetch has not ended")
+	})
+}
+
+func TestShareGroupHasNoExclusiveOwners(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		share := typedFixture{f, "share"}
+		share.start(finish).Stop()
+		a, b := share.run("b", finish), share.run("c", finish)
+		f.g.AwaitStable(t, 2)
+		require.Empty(t, f.g.DoubleOwners())
+		require.Empty(t, f.g.Interruptions())
+		require.Empty(t, f.g.Moved())
+		a.Stop()
+		b.Stop()
+
+		// A consumer group that reuses the ID has them.
+		_, err := kadm.NewClient(f.client("admin")).DeleteGroup(t.Context(), "g")
+		require.NoError(t, err)
+		f.fails(f.g.RequireNothingArchived, "no such group")
+		typedFixture{f, "classic"}.run("d", finish)
+		f.g.AwaitFetching(t)
+		f.g.RequireNoDoubleOwner(t)
+	})
+}
+
+func TestArchivedRecordsOfADeletedTopicAreUnknown(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		typedFixture{f, "share"}.start(finish)
+		f.k.Topic("in").Delete()
+		f.fails(f.g.Only("in").RequireNothingArchived, "cannot check")
+		f.fails(f.g.Only("in").RequireNothingSkipped, "cannot check")
+	})
+}
+
+func TestDeletedShareOffsetsEndTheLag(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.k.Topic("other").Create(1)
+		typedFixture{f, "share"}.start(finish, kgo.ConsumeTopics("in", "other")).Stop()
+		f.k.Topic("other").Produce(fakekafka.V("x"))
+		f.g.RequireLag(t, 1)
+		req := kmsg.DeleteShareGroupOffsetsRequest{GroupID: "g", Topics: []kmsg.DeleteShareGroupOffsetsRequestTopic{{Topic: "other"}}}
+		_, err := req.RequestWith(t.Context(), f.client("admin"))
+		require.NoError(t, err)
+		f.g.RequireLag(t, 0)
+	})
 }

@@ -293,7 +293,7 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		co.numberMember(ev, from)
 		co.Journal.Unresolved.Observe(ev)
 		if sh.IsShareGroup(ev.Group) {
-			co.ledger.ApplyShared(ev)
+			co.ledger.ApplyShared(ev, eventSender(ev, from))
 		} else {
 			recordEvent(co.ledger, ev, from)
 		}

@@ -23,14 +23,21 @@ func (co *Groups) Ledger() *ledger.Ledger { return co.ledger }
 // recordEvent passes a coordinator event to the ledger, which adds it to the history. req is the
 // request that caused the event, or nil.
 func recordEvent(l *ledger.Ledger, e *groups.Event, req *members.Request) {
+	l.Apply(e, eventSender(e, req))
+	isNewClient := req != nil && (e.Kind == groups.EventJoined || e.Kind == groups.EventReplaced)
+	if g := l.Ownership(e.Group); g != nil && isNewClient {
+		recordSubscription(g, e.Member, req.Body)
+	}
+}
+
+// eventSender returns the client whose request has caused a join or a group's deletion, or nil.
+func eventSender(e *groups.Event, req *members.Request) *ownership.Sender {
 	isJoin := e.Kind == groups.EventJoined || e.Kind == groups.EventRejoined || e.Kind == groups.EventReplaced
 	if req != nil && e.Kind == groups.EventGroupDeleted { // otherwise the cleanup has deleted it
-		l.Apply(e, &ownership.Sender{})
-		return
+		return &ownership.Sender{}
 	}
 	if req == nil || !isJoin {
-		l.Apply(e, nil)
-		return
+		return nil
 	}
 	from := &ownership.Sender{}
 	_, from.Classic = req.Body.(*kmsg.JoinGroupRequest)
@@ -39,10 +46,7 @@ func recordEvent(l *ledger.Ledger, e *groups.Event, req *members.Request) {
 		origin.Traits, origin.MalformedSubscription = req.Traits, hasMalformedSubscription(req.Body)
 		from.Origin = origin
 	}
-	l.Apply(e, from)
-	if g := l.Ownership(e.Group); g != nil && e.Kind != groups.EventRejoined {
-		recordSubscription(g, e.Member, req.Body)
-	}
+	return from
 }
 
 // hasMalformedSubscription reports whether a consumer's JoinGroup request has a subscription that Kafka
@@ -118,6 +122,13 @@ func recordResponse(l *ledger.Ledger, body kmsg.Request, response kmsg.Response,
 	case *kmsg.ConsumerGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {
 			g.HeartbeatAccepted(member)
+		}
+	case *kmsg.ShareGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			g.HeartbeatAccepted(member)
+			if body.(*kmsg.ShareGroupHeartbeatRequest).MemberEpoch == 0 {
+				g.ShareJoinAccepted(member)
+			}
 		}
 	case *kmsg.StreamsGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {

@@ -1,7 +1,5 @@
 package coordinator
 
-import "github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-
 // StartProducerIDsAt sets the first producer ID to allocate.
 func (tc *Transactions) StartProducerIDsAt(id int64) { tc.nextProducerID.Store(id - 1) }
 
@@ -13,7 +11,7 @@ func (co *Groups) Restored() {
 		co.apply(now, sh, sh.DeleteStaleOffsets(now, co.Meta.HasStaleOffsets))
 	}
 	for _, id := range co.IDs() {
-		if state, ok := co.State(id); ok && state.Protocol != groupstate.Share {
+		if state, ok := co.State(id); ok {
 			co.ledger.Restore(state, now)
 		}
 	}

@@ -37,10 +37,8 @@ func (p *Partition) noteMarkers(from int64) {
 			}
 		}
 	}
-	for b := range p.log.Batches(from) {
-		if b.Control() {
-			p.undelivered = append(p.undelivered, undelivered{ledger.Span{From: b.BaseOffset(), To: b.LastOffset() + 1}, true})
-		}
+	for _, marker := range p.markersIn(ledger.Span{From: from, To: p.log.End()}) {
+		p.undelivered = append(p.undelivered, undelivered{marker, true})
 	}
 	p.undelivered = p.undelivered[max(0, len(p.undelivered)-maxUndelivered):]
 }
@@ -48,6 +46,42 @@ func (p *Partition) noteMarkers(from int64) {
 // forgetUndelivered drops the offsets that a truncation has removed. The caller holds p.mu.
 func (p *Partition) forgetUndelivered(end int64) {
 	p.undelivered = slices.DeleteFunc(p.undelivered, func(u undelivered) bool { return u.To > end })
+}
+
+// markersIn returns the markers that the log has in a range. The caller holds p.mu.
+func (p *Partition) markersIn(s ledger.Span) (markers []ledger.Span) {
+	for b := range p.log.Batches(s.From) {
+		if b.BaseOffset() >= s.To {
+			break
+		}
+		if b.Control() {
+			markers = append(markers, ledger.Span{From: b.BaseOffset(), To: b.LastOffset() + 1})
+		}
+	}
+	return markers
+}
+
+// undeliveredIn returns the remembered markers that overlap a range, in no particular order. With
+// readCommitted it also returns the aborted batches. The caller holds p.mu.
+func (p *Partition) undeliveredIn(s ledger.Span, readCommitted bool) (all []ledger.Span) {
+	for _, u := range p.undelivered {
+		if (u.isMarker || readCommitted) && u.To > s.From && u.From < s.To {
+			all = append(all, u.Span)
+		}
+	}
+	return all
+}
+
+func sortSpans(all []ledger.Span) {
+	sorted.Func(all, func(a, b ledger.Span) int { return cmp.Compare(a.From, b.From) })
+}
+
+// WithoutMarkers returns the parts of a range that hold records, or that did before a deletion or a
+// compaction. With readCommitted it also omits the aborted batches that the partition remembers.
+func (l Locked) WithoutMarkers(s ledger.Span, readCommitted bool) []ledger.Span {
+	omitted := append(l.p.markersIn(s), l.p.undeliveredIn(s, readCommitted)...)
+	sortSpans(omitted)
+	return s.Without(slices.Compact(omitted))
 }
 
 // DeletedRecords returns, in order, the offsets of the records that have been deleted or compacted
@@ -59,23 +93,15 @@ func (p *Partition) DeletedRecords(from int64, readCommitted bool) (deleted []le
 	var known []ledger.Span // the offsets that are not in the result
 	switch {
 	case p.mayHaveGaps && start < end:
-		known = slices.Collect(ledger.RecordsIn(p.log, ledger.Span{From: start, To: end}, false))
-		for b := range p.log.Batches(start) {
-			if b.Control() {
-				known = append(known, ledger.Span{From: b.BaseOffset(), To: b.LastOffset() + 1})
-			}
-		}
+		inLog := ledger.Span{From: start, To: end}
+		known = slices.AppendSeq(p.markersIn(inLog), ledger.RecordsIn(p.log, inLog, false))
 	case start == from:
 		return nil
 	default:
 		end = start
 	}
-	for _, u := range p.undelivered {
-		if (u.isMarker || readCommitted) && u.To > from && u.From < end {
-			known = append(known, u.Span)
-		}
-	}
-	sorted.Func(known, func(a, b ledger.Span) int { return cmp.Compare(a.From, b.From) })
+	known = append(known, p.undeliveredIn(ledger.Span{From: from, To: end}, readCommitted)...)
+	sortSpans(known)
 	next := from
 	for _, s := range append(known, ledger.Span{From: end, To: end}) {
 		if s.From > next {

@@ -108,7 +108,7 @@ func (p *partition) recordAccepted(s *session, changed []sharepartition.Range) {
 	var accepted []ledger.Span
 	for _, r := range changed {
 		if r.State == sharepartition.Acknowledged {
-			accepted = append(accepted, ledger.Span{From: r.First, To: r.Last + 1})
+			accepted = append(accepted, spanOf(r))
 		}
 	}
 	if accepted == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
@@ -181,7 +182,8 @@ func (f *fetch) visitLocked(l metadata.Locked, p *partition, t *target, fn visit
 
 func (f *fetch) acquire(t *target, l metadata.Locked) {
 	p := t.p
-	got := p.state.Acquire(p.m.Clock.Now(), l.Log(), f.budget)
+	now := p.m.Clock.Now()
+	got := p.state.Acquire(now, l.Log(), f.budget)
 	p.noteLogStart(l.Log().LogStart())
 	if got.Records == 0 {
 		if f.acquired() && p.state.Readable(l.Log(), 1) > 0 { // it did not fit into this response
@@ -190,6 +192,8 @@ func (f *fetch) acquire(t *target, l metadata.Locked) {
 		return
 	}
 	p.armTimer()
+	p.sentTo = max(p.sentTo, got.Ranges[len(got.Ranges)-1].Last+1)
+	p.lastSent = ledger.Sent{Topic: p.source.Topic, Partition: p.source.Index, At: now, Client: f.s.client}
 	l.ApplyCorruption(f.s.node, got.Batches)
 	f.results.of(t.partitionKey).add(got)
 	f.budget.MaxRecords -= int(min(got.Records, int64(f.budget.MaxRecords)))

@@ -4,33 +4,32 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/text/display"
-	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // The functions in this file run on the loop.
 
 // locked calls fn with the share-partition and its log locked, after applying deletions from the log.
-func (p *partition) locked(fn func(*partitionlog.Log)) {
+func (p *partition) locked(fn func(metadata.Locked)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.source.WithLock(func(l metadata.Locked) {
-		log := l.Log()
-		if p.noteLost(log); p.state != nil {
-			p.state.FollowLogStart(log.LogStart())
+		if p.noteLost(l.Log()); p.state != nil {
+			p.state.FollowLogStart(l.Log().LogStart())
 		}
-		fn(log)
+		fn(l)
 	})
 }
 
 // inspect calls fn with a share-partition locked, if it has a start offset.
-func (m *Manager) inspect(group, topic string, index int32, fn func(*partition, *partitionlog.Log)) {
+func (m *Manager) inspect(group, topic string, index int32, fn func(*partition, metadata.Locked)) {
 	if p := m.find(group, m.Meta.Load().Partition(topic, index)); p != nil {
-		p.locked(func(log *partitionlog.Log) {
+		p.locked(func(l metadata.Locked) {
 			if p.state != nil {
-				fn(p, log)
+				fn(p, l)
 			}
 		})
 	}
@@ -40,7 +39,7 @@ func (m *Manager) inspect(group, topic string, index int32, fn func(*partition, 
 // which at returns. read must not inspect the partition in any other way.
 func (m *Manager) Deliveries(group, topic string, index int32, read func(at func(offset int64) sharepartition.Delivery)) {
 	started := false
-	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) {
+	m.inspect(group, topic, index, func(p *partition, _ metadata.Locked) {
 		started = true
 		read(p.state.At)
 	})
@@ -49,31 +48,12 @@ func (m *Manager) Deliveries(group, topic string, index int32, read func(at func
 	}
 }
 
-// Fetching reports whether a member's share session reads a partition and is still in use. It needs
-// no ledger.Instant, because a session adds a partition only after a turn of the loop.
-func (m *Manager) Fetching(group, member, topic string, index int32, since ledger.Stamp) (ok bool) {
-	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) {
-		for t := range p.readers {
-			ok = ok || t.s.member == member && t.s.activity.Since(since) && !isGone(t.s.conn)
-		}
-	})
-	return ok
-}
+func (p *partition) readsCommitted() bool { return concurrent.Load(&p.group.config).ReadCommitted }
 
-// ReadsCommitted reports whether a group's share.isolation.level is read_committed.
-func (m *Manager) ReadsCommitted(group string) bool {
-	level, _ := m.Meta.Configs.GroupSetting(group, "share.isolation.level")
-	return level == "read_committed"
-}
+func spanOf(r sharepartition.Range) ledger.Span { return ledger.Span{From: r.First, To: r.Last + 1} }
 
-// Progress returns the start offset, the number of unfinished offsets in the window, and the end of
-// the window. ok is false if the group has not started, or has done nothing but skip records.
-func (m *Manager) Progress(group, topic string, index int32) (start, unfinished, end int64, ok bool) {
-	m.inspect(group, topic, index, func(p *partition, log *partitionlog.Log) {
-		start, end = p.state.Window()
-		unfinished, ok = p.state.Unfinished(log.End()), p.stored.exists || p.skipped == ledger.Span{}
-	})
-	return start, unfinished, end, ok
+func partOf(r sharepartition.Range, s ledger.Span) sharepartition.Range {
+	return sharepartition.Range{First: s.From, Last: s.To - 1, Delivery: r.Delivery}
 }
 
 // Archived describes the records that the group has given up on, or may have.
@@ -104,10 +84,16 @@ func (m *Manager) LetterProblems(topic string) (texts []string) {
 	return texts
 }
 
-func (m *Manager) collect(group string, only ledger.Topics, of func(*partition, *partitionlog.Log) []string) (texts []string) {
+func (m *Manager) collect(group string, only ledger.Topics, of func(*partition, metadata.Locked) []string) (texts []string) {
+	past := m.ownershipOf(group)
+	for _, topic := range only {
+		if _, wasRead := past.Deletion(topic); wasRead && past.IsShare() && !m.Meta.HasTopic(topic) {
+			texts = append(texts, "cannot check: the group's state of "+display.Name(topic)+" was deleted with the topic")
+		}
+	}
 	for _, p := range m.groups[group].sorted() {
 		if only.Covers(p.source.Topic) {
-			p.locked(func(log *partitionlog.Log) { texts = append(texts, of(p, log)...) })
+			p.locked(func(l metadata.Locked) { texts = append(texts, of(p, l)...) })
 		}
 	}
 	return texts
@@ -117,9 +103,18 @@ func (p *partition) describe(r sharepartition.Range, why sharepartition.Cause) s
 	return fmt.Sprintf("%s-%d %s: %s", p.source.Topic, p.source.Index, offsetsText(r), why)
 }
 
-func (p *partition) archivedTexts(log *partitionlog.Log) (texts []string) {
+// describeRecords describes the parts of a range that are not transaction markers, with their cause.
+func (p *partition) describeRecords(l metadata.Locked, r sharepartition.Range) (texts []string) {
+	for _, s := range l.WithoutMarkers(spanOf(r), p.readsCommitted()) {
+		texts = append(texts, p.describe(partOf(r, s), r.Cause))
+	}
+	return texts
+}
+
+func (p *partition) archivedTexts(l metadata.Locked) (texts []string) {
 	if s := p.lost; s != nil && s.From < s.To {
-		texts = append(texts, p.describe(sharepartition.Range{First: s.From, Last: s.To - 1}, sharepartition.Deleted))
+		deleted := sharepartition.Range{First: s.From, Last: s.To - 1, Delivery: sharepartition.Delivery{Cause: sharepartition.Deleted}}
+		texts = p.describeRecords(l, deleted)
 	}
 	if p.state == nil {
 		return texts
@@ -128,20 +123,19 @@ func (p *partition) archivedTexts(log *partitionlog.Log) (texts []string) {
 		switch {
 		case !r.MayHaveFailed():
 		case r.Cause != "":
-			texts = append(texts, p.describe(r, r.Cause))
-		case r.State == sharepartition.Unknown || r.First < log.LogStart():
+			texts = append(texts, p.describeRecords(l, r)...)
+		case r.State == sharepartition.Unknown || r.First < l.Log().LogStart():
 			texts = append(texts, p.describe(r, "the outcome is unknown, because it predates a restart or the kept history"))
 		default: // the stored state does not distinguish records from markers
-			for s := range ledger.RecordsIn(log, ledger.Span{From: r.First, To: r.Last + 1}, true) {
-				r.First, r.Last = s.From, s.To-1
-				texts = append(texts, p.describe(r, "archived before a restart"))
+			for s := range ledger.RecordsIn(l.Log(), spanOf(r), true) {
+				texts = append(texts, p.describe(partOf(r, s), "archived before a restart"))
 			}
 		}
 	}
 	return texts
 }
 
-func (p *partition) skippedTexts(log *partitionlog.Log) (texts []string) {
+func (p *partition) skippedTexts(l metadata.Locked) (texts []string) {
 	if p.skipped != (ledger.Span{}) {
 		texts = append(texts, p.skipText())
 	}
@@ -149,8 +143,8 @@ func (p *partition) skippedTexts(log *partitionlog.Log) (texts []string) {
 		return texts
 	}
 	for r := range p.state.Ranges() {
-		if r.Cause == sharepartition.Truncated && r.First < log.End() {
-			texts = append(texts, p.describe(r, r.Cause))
+		if r.Cause == sharepartition.Truncated && r.First < l.Log().End() {
+			texts = append(texts, p.describeRecords(l, r)...)
 		}
 	}
 	return texts

@@ -28,6 +28,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -109,6 +110,12 @@ func (m *Manager) dropIfUnused(g *group) {
 	if len(g.partitions)+len(g.sessions) == 0 && m.groups[g.id] == g {
 		delete(m.groups, g.id)
 	}
+}
+
+// ownershipOf returns what the ledger knows about a group's members and topics. It is never nil.
+func (m *Manager) ownershipOf(group string) *ownership.Group {
+	g, _ := m.Groups.Ledger().Group(group)
+	return g.Ownership
 }
 
 // find returns a share-partition, or nil.

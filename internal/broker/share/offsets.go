@@ -7,11 +7,11 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // alterOffsets handles AlterShareGroupOffsets (key 91).
@@ -27,6 +27,7 @@ func (m *Manager) alter(r *transport.Request) *kmsg.AlterShareGroupOffsetsRespon
 			if start := req.Topics[i].Partitions[j].StartOffset; result.ErrorCode == 0 {
 				p := m.ensurePartition(req.GroupID, m.Meta.Load().Partition(topic.Topic, result.Partition))
 				p.reset(start)
+				m.ownershipOf(req.GroupID).OffsetsSet(topic.Topic)
 				p.post(nil, journal.EventStartOffsetSet, fmt.Sprint("offset ", start))
 			}
 		}
@@ -57,6 +58,11 @@ func (m *Manager) deleteOffsets(r *transport.Request) (protocol.Response, error)
 	return eventloop.Call(m.Loop, func() protocol.Response {
 		resp := m.Groups.Ask(r, id)
 		m.dropUninitialized(id)
+		for _, topic := range resp.(*kmsg.DeleteShareGroupOffsetsResponse).Topics {
+			if topic.ErrorCode == 0 {
+				m.ownershipOf(id).OffsetsDeleted(topic.Topic)
+			}
+		}
 		return resp
 	})
 }
@@ -95,9 +101,9 @@ func (m *Manager) describeTopic(group, name string, partitions []int32) kmsg.Des
 	}
 	for _, index := range partitions {
 		d := kmsg.DescribeShareGroupOffsetsResponseGroupTopicPartition{Partition: index, StartOffset: -1, Lag: -1}
-		m.inspect(group, name, index, func(p *partition, log *partitionlog.Log) {
+		m.inspect(group, name, index, func(p *partition, l metadata.Locked) {
 			if s := p.stored; s.exists {
-				d.StartOffset, d.LeaderEpoch, d.Lag = s.start, s.leaderEpoch, log.HighWatermark()-s.start-s.complete
+				d.StartOffset, d.LeaderEpoch, d.Lag = s.start, s.leaderEpoch, l.Log().HighWatermark()-s.start-s.complete
 			}
 		})
 		out.Partitions = append(out.Partitions, d)

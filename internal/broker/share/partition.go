@@ -32,6 +32,8 @@ type partition struct {
 	timerAt     time.Time                // the earliest timer on the loop, or zero
 	skipped     ledger.Span              // records that share.auto.offset.reset passed over
 	lost        *ledger.Span             // the offsets that were deleted while the partition had no state
+	sentTo      int64                    // the offset after the highest one that a member was sent
+	lastSent    ledger.Sent              // the latest response with records
 	deleted     bool
 	outbox      outbox
 }
@@ -52,6 +54,7 @@ func (p *partition) reset(start int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.state, p.loaded, p.skipped, p.lost, p.outbox = nil, false, ledger.Span{}, nil, outbox{}
+	p.sentTo = 0
 	if start < 0 {
 		p.storeTombstone()
 	} else {

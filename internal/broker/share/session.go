@@ -37,6 +37,7 @@ type session struct {
 	conn   *transport.Conn // the connection that opened it
 	queue  queue
 
+	opened   ledger.Stamp
 	activity ledger.Activity
 
 	mu      sync.Mutex
@@ -85,7 +86,7 @@ func (m *Manager) resume(key sessionKey, epoch int32) (*session, wire.Code) {
 // whose records stay acquired.
 func (m *Manager) openSession(r *transport.Request, key sessionKey) (*session, wire.Code) {
 	s := &session{sessionKey: key, m: m, client: r.ClientID, conn: r.Peer.(*transport.Conn), epoch: 1, targets: map[partitionKey]*target{}}
-	s.queue.wake = transport.NewWaker()
+	s.queue.wake, s.opened = transport.NewWaker(), m.Groups.Ledger().Now()
 	var old *session
 	m.Loop.Do(func() {
 		if old = m.lookup(key); old == nil && m.perNode[key.node] >= m.Meta.Values(key.node).Int("group.share.max.share.sessions") {
@@ -115,6 +116,14 @@ func (m *Manager) openSession(r *transport.Request, key sessionKey) (*session, w
 		return nil, wire.InvalidShareSessionEpoch
 	}
 	return s, wire.None
+}
+
+// mayBeAbandoned reports whether the session's next response may be discarded, because its member has
+// joined the group again. franz-go then resets its sessions, but lets their fetches wait. Such a fetch
+// would acquire the next record, which stays locked. Other clients keep their sessions. The next
+// response ends the doubt for both.
+func (s *session) mayBeAbandoned(joined ledger.Stamp) bool {
+	return s.opened.Seq < joined.Seq && s.activity.EndedBefore(joined) && !s.activity.WaitsForApplication()
 }
 
 // isGone reports whether either side has closed a connection.

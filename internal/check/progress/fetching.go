@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
@@ -61,7 +62,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	if len(idle) == 0 {
 		return true, ""
 	}
-	hints = append(textfmt.Few(hints, "partitions"), g.onlyHint(func(string) bool { return true }, limitAdvice)...)
+	hints = append(textfmt.Few(slices.Compact(hints), "partitions"), g.onlyHint(func(string) bool { return true }, limitAdvice)...)
 	return false, strings.Join(idle, "; ") + textfmt.Lines(hints)
 }
 
@@ -99,7 +100,26 @@ func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition, since led
 	case g.broker.Meta.Load().Partition(tp.Topic, tp.Partition) == nil: // deleted; there is nothing to fetch
 		return true, ""
 	case g.Protocol == groupstate.Share:
-		return g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since), ""
+		return g.fetchesShared(m, tp, since)
 	}
 	return g.ledger.Fetching(m.ID, tp, since, at)
+}
+
+// fetchesShared is fetches for a share group. A fetch from before the member's latest join delays a
+// wait only for the time to react, because it can last longer than the wait's limit.
+func (g group) fetchesShared(m groups.MemberState, tp ledger.TopicPartition, since ledger.Stamp) (ok bool, hint string) {
+	joined := g.ledger.Ownership.ShareJoinedAt(m.ID)
+	ok, isDoubtful := g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since, joined)
+	if !isDoubtful || since == (ledger.Stamp{}) { // without a stamp, the caller accepts a fetch of any age
+		return ok, ""
+	}
+	text := g.label(m) + " has joined again, and its earlier fetch has not ended"
+	if g.mayStillReact(time.Unix(0, joined.Wall)) {
+		return false, text
+	}
+	if !g.notedFetches[m.ID] {
+		g.notedFetches[m.ID] = true
+		g.broker.Journal.NoteTimeLimitIn(g.scope, "a wait continues", g.reactionLimit, text)
+	}
+	return true, ""
 }

@@ -156,7 +156,7 @@ func (g group) measure(p *Partition, mayReadAborted func(ledger.TopicPartition) 
 	p.position = ledger.Position{Done: p.Committed}
 	if g.Protocol == groupstate.Share {
 		p.position.ReadCommitted = g.broker.Shares.ReadsCommitted(g.ID)
-		if first, unfinished, next, ok := g.broker.Shares.Progress(g.ID, p.Topic, p.Partition); ok {
+		if first, unfinished, next, ok := g.broker.Shares.Progress(g.ID, p.Topic, p.Partition, limit); ok {
 			p.Committed, p.unfinished, p.position.Done = first, unfinished, next
 		}
 	} else if g.ledger != nil {

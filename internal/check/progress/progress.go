@@ -35,13 +35,14 @@ type Checker struct {
 	wakeUps       map[int64]bool // the timers that wakeAt has started
 	patterns      patterns
 	lastReasons   map[reasonsKey]lastReasons
+	notedFetches  map[string]bool // the members for which fetchesShared has added a row to the timeline
 }
 
 // NewChecker returns a Checker for a wait that begins now. reactionLimit is how long it allows for
 // something that an application may or may not do.
 func NewChecker(b backend.Backend, scope string, reactionLimit time.Duration) *Checker {
 	c := &Checker{b: b, scope: scope, reactionLimit: reactionLimit, wakeUps: map[int64]bool{}}
-	c.lastReasons = map[reasonsKey]lastReasons{}
+	c.lastReasons, c.notedFetches = map[reasonsKey]lastReasons{}, map[string]bool{}
 	if e, ok := b.(backend.Embedded); ok {
 		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
 	}
@@ -81,7 +82,7 @@ func Absence(b backend.Backend, id string) string {
 type group struct {
 	*Checker
 	groups.State
-	ledger  *ledger.Group  // nil on a real cluster; empty for a share group
+	ledger  *ledger.Group  // nil on a real cluster; has no fetches or commits of a share group
 	clients *members.Group // nil on a real cluster
 	forWait bool           // its lag decides a wait; see unfetched
 }

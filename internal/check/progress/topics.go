@@ -87,16 +87,12 @@ func (g group) topics() (topics map[string]bool, ok bool) {
 			topics[topic] = true
 		}
 	}
-	if g.Protocol == groupstate.Share {
-		for topic := range g.broker.Groups.ShardOf(g.ID).SharePartitions(g.ID) {
-			topics[topic] = true
-		}
-	}
 	maps.DeleteFunc(topics, func(topic string, _ bool) bool {
 		n, _ := g.b.Partitions(topic)
 		return n == 0
 	})
-	ok = len(topics)+len(g.Offsets) > 0 || g.ledger != nil && g.ledger.Ownership.LostAllTopics()
+	stored := g.storedTopics()
+	ok = len(topics)+len(stored) > 0 || (g.ledger != nil && g.ledger.Ownership.LostAllTopics())
 	var usage map[string]ownership.Usage
 	if g.ledger != nil {
 		usage = g.ledger.Ownership.Usage()
@@ -106,12 +102,26 @@ func (g group) topics() (topics map[string]bool, ok bool) {
 			topics[topic] = true
 		}
 	}
-	for _, o := range g.Offsets {
-		if usage[o.Topic] != ownership.Unsubscribed || len(g.Members) == 0 { // its next member may read it
-			topics[o.Topic] = true
+	for topic := range stored {
+		if usage[topic] != ownership.Unsubscribed || len(g.Members) == 0 { // its next member may read it
+			topics[topic] = true
 		}
 	}
 	return topics, ok
+}
+
+// storedTopics returns the topics for which the group has committed offsets or share-partitions.
+func (g group) storedTopics() map[string]bool {
+	topics := map[string]bool{}
+	for _, o := range g.Offsets {
+		topics[o.Topic] = true
+	}
+	if g.Protocol == groupstate.Share {
+		for topic := range g.broker.Groups.ShardOf(g.ID).SharePartitions(g.ID) {
+			topics[topic] = true
+		}
+	}
+	return topics
 }
 
 // asked returns the topics that a classic member's client asked for, along with its subscription,

@@ -52,6 +52,13 @@ func (a *Activity) End(now Stamp, delivered, waits bool) {
 // records also counts, because it fetches again only once the application has taken them.
 func (a *Activity) Since(t Stamp) bool { return a.continues(t) || a.delivered.Load() }
 
+// EndedBefore reports whether the latest response, if there is one, is older than t.
+func (a *Activity) EndedBefore(t Stamp) bool { return a.ended.Load() < t.Seq }
+
+// WaitsForApplication reports whether the client was sent records and has not fetched since. It may
+// not fetch again until the application takes them.
+func (a *Activity) WaitsForApplication() bool { return !a.inFlight.Load() && a.delivered.Load() }
+
 func (a *Activity) continues(t Stamp) bool {
 	return a.inFlight.Load() || a.polls.Load() || a.ended.Load() >= t.Seq
 }
@@ -111,10 +118,9 @@ func (r *reader) active(since Stamp) bool {
 }
 
 // awaitsConfirmation reports whether only the next request can show that the client has its new
-// position. A client that was sent records may not fetch again until the application takes them.
+// position.
 func (r *reader) awaitsConfirmation() bool {
-	a := r.src.activity
-	return r.mayBeStale && r.src.sentUpTo == 0 && (a.inFlight.Load() || !a.delivered.Load())
+	return r.mayBeStale && r.src.sentUpTo == 0 && !r.src.activity.WaitsForApplication()
 }
 
 // Fetching reports whether the member has found its position in the partition and still fetches

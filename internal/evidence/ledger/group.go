@@ -36,9 +36,25 @@ func newGroup(l *Ledger, id string) *Group {
 	return g
 }
 
+// setType starts a new model of ownership if the group's type differs from the known one. The ID of a
+// deleted group can be used for another type.
+func (g *Group) setType(isShare bool) {
+	switch {
+	case isShare == g.Ownership.IsShare():
+	case isShare:
+		g.Ownership = ownership.NewShareGroup(g.id, g.l.env, g.l.Stamp)
+	default:
+		g.Ownership = ownership.NewGroup(g.id, g.l.env, observer{g})
+	}
+}
+
 func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 	g.Ownership.Apply(e, from)
 	g.used = g.used || e.Member != ""
+	if g.Ownership.IsShare() {
+		g.l.env.Record(e)
+		return
+	}
 	switch e.Kind {
 	case model.EventCommitted, model.EventOffsetsPending, model.EventOffsetsAborted,
 		model.EventOffsetsDeleted, model.EventOffsetsExpired:

@@ -160,7 +160,13 @@ func (l *Ledger) Group(id string) (g *Group, ok bool) {
 
 // Apply records a coordinator event, in the history too. It must be called before the client
 // receives the response that goes with the event. from is nil if no request caused the event.
-func (l *Ledger) Apply(e *model.Event, from *ownership.Sender) {
+func (l *Ledger) Apply(e *model.Event, from *ownership.Sender) { l.apply(e, from, false) }
+
+// ApplyShared is Apply for a share group. Its members share partitions and commit nothing, so it has
+// no accounts.
+func (l *Ledger) ApplyShared(e *model.Event, from *ownership.Sender) { l.apply(e, from, true) }
+
+func (l *Ledger) apply(e *model.Event, from *ownership.Sender, isShare bool) {
 	g := l.groups[e.Group]
 	switch e.Kind {
 	case model.EventGroupCreated, model.EventLoaded, model.EventJoined, model.EventAssigned,
@@ -169,6 +175,7 @@ func (l *Ledger) Apply(e *model.Event, from *ownership.Sender) {
 			g = newGroup(l, e.Group)
 			l.groups[e.Group] = g
 		}
+		g.setType(isShare)
 		l.revive(e.Group)
 	}
 	if g == nil {
@@ -179,13 +186,6 @@ func (l *Ledger) Apply(e *model.Event, from *ownership.Sender) {
 	if e.Kind == model.EventGroupDeleted {
 		l.retainDeleted(e.Group)
 	}
-}
-
-// ApplyShared is Apply for a share group. Its members share partitions and commit nothing, so the
-// ledger has only its reports.
-func (l *Ledger) ApplyShared(e *model.Event) {
-	l.revive(e.Group)
-	l.env.Record(e)
 }
 
 // Ownership returns the ownership within a group, or nil for an unknown group.

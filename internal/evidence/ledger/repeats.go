@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // repeats are the records of one partition that handlers have reported more than once.
@@ -45,8 +47,9 @@ func (h *handlerReports) markHandled(offset int64, log Log) {
 }
 
 // NotHandledOnce returns the findings of [Group.Unhandled], and the records that handlers have
-// reported more than once.
-func (g *Group) NotHandledOnce() []Finding {
+// reported more than once. The ledger does not see the fetches of a share group, so the caller passes
+// those whose records need a report.
+func (g *Group) NotHandledOnce(shared ...Sent) []Finding {
 	r := g.reports()
 	all := append(g.Unhandled(), g.only.filter(r.folded.repeats.list())...)
 	covered := func(tp TopicPartition) bool { return g.only.Covers(tp.Topic) }
@@ -58,7 +61,11 @@ func (g *Group) NotHandledOnce() []Finding {
 		}
 	}
 	if len(all) == 0 && !reported {
-		return g.collect(g.unreported.list(), (*account).unreported)
+		unreported := g.unreported.list()
+		for _, s := range shared {
+			unreported = append(unreported, s.unreported(g.l.Audience))
+		}
+		return g.collect(unreported, (*account).unreported)
 	}
 	sortByTime(all)
 	return all
@@ -88,7 +95,19 @@ func (a *account) unreported() []Finding {
 	if a.last == nil || a.sentUpTo() == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("cannot check %s: %s", a.label(), a.audience.Pick(
+	return []Finding{Sent{a.tp.Topic, a.tp.Partition, a.last.at, a.last.client.Name}.unreported(a.audience)}
+}
+
+// Sent says that a member was sent records of a partition.
+type Sent struct {
+	Topic     string
+	Partition int32
+	At        time.Time
+	Client    string
+}
+
+func (s Sent) unreported(to audience.Audience) Finding {
+	text := fmt.Sprintf("cannot check %s-%d: %s", s.Topic, s.Partition, to.Pick(
 		"the group was sent records, but MarkHandled was never called", "the group was sent records, but none was marked as handled"))
-	return []Finding{{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true}}
+	return Finding{At: s.At, Client: s.Client, Topic: s.Topic, Text: text, Uncertain: true}
 }

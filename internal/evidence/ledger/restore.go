@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // A data directory keeps groups but not their deliveries. So the ledger accepts the position at
@@ -17,7 +18,11 @@ func (l *Ledger) Restore(s model.State, now time.Time) {
 	g, _ := l.Group(s.ID)
 	l.groups[s.ID] = g
 	g.restored, g.used = true, true // a data directory does not say who has committed
+	g.setType(s.Protocol == groupstate.Share)
 	g.Ownership.Restore(s, now)
+	if g.Ownership.IsShare() {
+		return
+	}
 	for _, m := range s.Members {
 		for _, tp := range append(partitionsOf(m.Owned), partitionsOf(m.Revoking)...) {
 			g.withAccount(tp, model.EventAssigned, func(a *account, _ Log) {

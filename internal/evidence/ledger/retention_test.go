@@ -78,7 +78,7 @@ func TestReportsOfDeletedShareGroupsAreLimited(t *testing.T) {
 		w.accept(id)
 		w.deleteGroup(id)
 	}
-	w.l.ApplyShared(&model.Event{Group: "again", Kind: model.EventJoined})
+	w.l.ApplyShared(&model.Event{Group: "again", Kind: model.EventJoined}, nil)
 	for i := range 2 * maxDeletedGroups {
 		w.accept(fmt.Sprint(i))
 		w.deleteGroup(fmt.Sprint(i))

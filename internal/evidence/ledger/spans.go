@@ -12,6 +12,9 @@ type Span struct{ From, To int64 }
 
 func (s Span) empty() bool { return s.From >= s.To }
 
+// Without returns the parts of s that are outside the other ranges, which are sorted and do not overlap.
+func (s Span) Without(others []Span) []Span { return spans{s}.minus(others) }
+
 // spans is a set of offsets: sorted ranges that neither overlap nor touch.
 type spans []Span
 

@@ -142,6 +142,9 @@ type Move struct {
 
 // Moved returns the moves of the latest comparison.
 func (g *Group) Moved() (moves []Move) {
+	if g.isShare {
+		return nil
+	}
 	for p := range g.all {
 		from, to := p.before, p.owner()
 		if from == nil || from == to || from.gone || !g.exists(p) {

@@ -16,6 +16,7 @@ type Group struct {
 	env      Env
 	observer Observer
 	consumer bool // it is not a classic group, so the coordinator computes the assignment
+	isShare  bool // see NewShareGroup
 
 	members    map[string]*member   // by the member ID of the current client
 	departed   map[string]departure // likewise
@@ -43,6 +44,7 @@ type member struct {
 	isStored  bool   // the log has it as a member of a classic group
 	gone      bool   // it has left or was removed
 	fenced    *loss  // set from a fenced request until the client rejoins or a heartbeat succeeds
+	joinedAt  Stamp  // of its latest join, in a share group
 
 	subscription subscription
 	returned     bool         // it is static, and has got a new client since the latest classic assignor run
@@ -109,6 +111,7 @@ func (g *Group) acquire(m *member, p *partition, since Stamp, at time.Time) {
 	delete(m.reserved, p)
 	for _, other := range slices.Clone(p.holdings) {
 		switch {
+		case g.isShare: // its members share partitions
 		case g.isAbsent(other.member): // it has stopped since the assignment was stored
 			g.takeFromAbsent(other.member, []*partition{p}, at)
 		case other.rival != m:
@@ -187,9 +190,9 @@ func (g *Group) event(m *member, kind model.EventKind, at time.Time, cause strin
 }
 
 // Holdings returns the current holdings of a partition, oldest first. The caller must not change
-// the slice.
+// the slice. A share group has none.
 func (g *Group) Holdings(tp TopicPartition) []*Holding {
-	if p := g.find(tp); p != nil {
+	if p := g.find(tp); p != nil && !g.isShare {
 		return p.holdings
 	}
 	return nil

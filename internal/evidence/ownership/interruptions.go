@@ -25,7 +25,7 @@ type Interruption struct {
 
 // beginInterruption starts an interruption, unless the partition still has an owner or is deleted.
 func (g *Group) beginInterruption(p *partition, from *member, why loss) {
-	if p.owner() == nil && g.exists(p) {
+	if p.owner() == nil && g.exists(p) && !g.isShare {
 		p.gap = &Interruption{TopicPartition: p.key(), From: from.name(), Lost: why.at, Cause: why.cause, order: why.order}
 	}
 }

@@ -47,6 +47,8 @@
 // If a static member's next client acquires the reserved partitions, they were neither moved nor
 // interrupted.
 //
+// A share group uses only the rules for members and topics; see [NewShareGroup].
+//
 // The package has no goroutine, lock or clock.
 package ownership
 
