@@ -27,6 +27,7 @@ func TestAPI(t *testing.T) {
 		"expectation is deleted": testDeletingAnExpectationKeepsOtherControls, "admit": testAdmit,
 		"restart precedes":        testRestartedInstancePrecedesAReturningClient,
 		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
+		"repeated parameters": testRepeatedParameters,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -21,7 +21,6 @@ func (s *server) waitSessionsReopened(r *http.Request) (any, error) {
 
 func (s *server) waitTransaction(r *http.Request) (any, error) {
 	q := parseQuery(r, "state", "timeout")
-	q.rejectRepeats()
 	q.text("state")
 	state := q.choice("state", "Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort")
 	_, err := s.assert(r, q, func(tb testing.TB) { s.k.Transaction(r.PathValue("transaction")).AwaitState(tb, state) })
@@ -30,7 +29,6 @@ func (s *server) waitTransaction(r *http.Request) (any, error) {
 
 func (s *server) waitRequests(r *http.Request) (any, error) {
 	q := parseQuery(r, "api", "client", "group", "broker", "min", "timeout")
-	q.rejectRepeats()
 	api, err := fakekafka.ParseAPI(q.text("api"))
 	n, broker := int(q.integer("min", 1, 0, math.MaxInt32)), q.integer("broker", -1, 0, math.MaxInt32)
 	if err := cmp.Or(q.err, err); err != nil {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 	"github.com/fakekafka/fakekafka/web/internal/guard"
 )
@@ -69,15 +70,33 @@ type query struct {
 	err error
 }
 
-// parseQuery rejects unknown parameters, because a misspelled filter would silently match everything.
+// listParameters have comma-separated values.
+var listParameters = []string{"offsets", "only"}
+
+// parseQuery rejects what a route would silently ignore: an unknown parameter, such as a misspelled
+// filter, and a second value of a parameter. Every route with parameters calls it.
 func parseQuery(r *http.Request, known ...string) *query {
 	values, err := url.ParseQuery(r.URL.RawQuery)
-	for name := range values {
+	for _, name := range sorted.Keys(values) {
 		if !slices.Contains(known, name) {
-			err = fmt.Errorf("unknown parameter %.80q; the parameters are %s", name, strings.Join(known, ", "))
+			err = cmp.Or(err, fmt.Errorf("unknown parameter %.80q; the parameters are %s", name, strings.Join(known, ", ")))
 		}
+		err = cmp.Or(err, checkOneValue(name, values[name]))
 	}
 	return &query{values, err}
+}
+
+// checkOneValue accepts a repetition that is empty or equal to the first value, because the route
+// loses nothing by ignoring it.
+func checkOneValue(name string, given []string) error {
+	isOther := func(value string) bool { return value != "" && value != given[0] }
+	switch {
+	case !slices.ContainsFunc(given, isOther):
+		return nil
+	case slices.Contains(listParameters, name):
+		return fmt.Errorf("give %s once, as a comma-separated list", name)
+	}
+	return fmt.Errorf("give %.80s once; send one request for each value", name)
 }
 
 func (q *query) integer(name string, fallback, low, high int64) int64 {
@@ -105,20 +124,8 @@ func (q *query) natural(name string, high int64) int64 {
 	return q.integer(name, 0, 0, high)
 }
 
-// rejectRepeats rejects a repeated parameter, because an assertion would check only its first value.
-func (q *query) rejectRepeats() {
-	for name, given := range q.Values {
-		if len(given) > 1 && name == "offsets" {
-			q.err = cmp.Or(q.err, errors.New("give offsets once, as a comma-separated list"))
-		} else if len(given) > 1 {
-			q.err = cmp.Or(q.err, fmt.Errorf("give %.80s once; send one request for each value", name))
-		}
-	}
-}
-
-// partition reads the required parameters topic and partition of an assertion.
+// partition reads the required parameters topic and partition.
 func (q *query) partition() (topic string, partition int32) {
-	q.rejectRepeats()
 	return q.text("topic"), int32(q.natural("partition", math.MaxInt32))
 }
 
@@ -137,12 +144,12 @@ func (q *query) offsets() (offsets []int64) {
 
 // topics reads an optional list of topics.
 func (q *query) topics(name string) []string {
-	if len(q.Values[name]) <= 1 && q.Get(name) == "" {
+	if q.Get(name) == "" {
 		return nil
 	}
 	topics := strings.Split(q.Get(name), ",")
-	if len(q.Values[name]) > 1 || slices.Contains(topics, "") {
-		q.err = cmp.Or(q.err, fmt.Errorf("give %s once, as a comma-separated list of topics", name))
+	if slices.Contains(topics, "") {
+		q.err = cmp.Or(q.err, fmt.Errorf("%s must be a comma-separated list of topics", name))
 	}
 	return topics
 }
