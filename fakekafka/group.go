@@ -255,7 +255,7 @@ func (g *Group) Rebalance() error {
 func (g *Group) MoveCoordinator(broker int) error {
 	g.k.helper.Helper()
 	err := g.k.embedded().Controls.MoveCoordinator(g.id, int32(broker))
-	return g.k.reportError("MoveCoordinator of group "+g.id, err)
+	return g.k.reportError(g.k.pick("MoveCoordinator of group ", "cannot move the coordinator of group ")+g.id, err)
 }
 
 // ReloadCoordinator makes the group's coordinator reload its state from __consumer_offsets, as
@@ -263,5 +263,6 @@ func (g *Group) MoveCoordinator(broker int) error {
 // As in Kafka, a reload before the end of a classic rebalance undoes a leave or an eviction.
 func (g *Group) ReloadCoordinator() error {
 	g.k.helper.Helper()
-	return g.k.reportError("ReloadCoordinator of group "+g.id, g.k.embedded().Controls.ReloadCoordinator(g.id))
+	err := g.k.embedded().Controls.ReloadCoordinator(g.id)
+	return g.k.reportError(g.k.pick("ReloadCoordinator of group ", "cannot reload the coordinator of group ")+g.id, err)
 }

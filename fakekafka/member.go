@@ -194,5 +194,5 @@ func (m *MemberHandle) Fence() error {
 	if err == nil {
 		err = m.g.k.embedded().Controls.Fence(m.g.id, ids...)
 	}
-	return m.g.k.reportError("Fence of member "+m.name, err)
+	return m.g.k.reportError(m.g.k.pick("Fence of member ", "cannot fence member ")+m.name, err)
 }

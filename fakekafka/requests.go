@@ -197,7 +197,8 @@ func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client, k.core.Prefix)
 	k.settle()
 	if n == 0 {
-		k.embedded().Journal.WarnIfUnknownClient(k.core.Prefix, fmt.Sprintf("DropConnections(%q)", client), client)
+		call := fmt.Sprintf(k.pick("DropConnections(%q)", "dropping the connections of %q"), client)
+		k.embedded().Journal.WarnIfUnknownClient(k.core.Prefix, call, client)
 	}
 	return n
 }

@@ -115,6 +115,7 @@ func testBalance(t *testing.T, b *broker) {
 		b.awaitStable("moving", i+1)
 	}
 	b.passes("groups/moving/check/balanced", "")
+	b.passes("groups/moving/wait/balanced", "")
 	b.fails("groups/moving/check/sticky", "", "at most 2 partitions .* got 4")
 
 	// Range gives the only partition of each topic to the first member.
@@ -125,6 +126,11 @@ func testBalance(t *testing.T, b *broker) {
 	}
 	b.awaitStable("uneven", 2)
 	b.fails("groups/uneven/check/balanced", "", "could move from d")
+	b.fails("groups/uneven/wait/balanced", "", "could move from d")
+	b.passes("groups/uneven/wait/balanced?topics=x,y", "")
+	b.passes("groups/uneven/wait/balanced?only=x", "")
+	b.fails("groups/uneven/wait/balanced?topics=x,misspelled", "", "misspelled")
+	b.send(400, "GET", "groups/uneven/wait/balanced?topics=x,", "")
 }
 
 // sharingBalancer assigns partition 0 of the topic orders to every member.

@@ -27,7 +27,8 @@ func TestAPI(t *testing.T) {
 		"expectation is deleted": testDeletingAnExpectationKeepsOtherControls, "admit": testAdmit,
 		"restart precedes":        testRestartedInstancePrecedesAReturningClient,
 		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
-		"repeated parameters": testRepeatedParameters,
+		"repeated parameters": testRepeatedParameters, "fence": testFence, "reload": testReloadCoordinator,
+		"drop connections": testDropConnections, "evict all": testEvictAllSessions, "committed": testCommitted,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -37,6 +38,7 @@ func TestAPI(t *testing.T) {
 	t.Run("schemas", testSchemas)
 	t.Run("brokers", testBrokers)
 	t.Run("leader", testMoveLeader)
+	t.Run("coordinator", testMoveCoordinator)
 	t.Run("compact", testCompact)
 	t.Run("set config", testSetConfig)
 	t.Run("counts", testRecordCounts)

@@ -53,6 +53,8 @@ func (s *server) routes() map[string]endpoint {
 		"POST /api/v1/brokers/{id}/stop":  s.stopBroker,
 		"POST /api/v1/brokers/{id}/start": s.startBroker,
 
+		"DELETE /api/v1/clients/{client}/connections": s.dropConnections,
+
 		"GET /api/v1/topics":                      s.listTopics,
 		"POST /api/v1/topics":                     s.createTopic,
 		"GET /api/v1/topics/{topic}":              s.getTopic,
@@ -83,10 +85,14 @@ func (s *server) routes() map[string]endpoint {
 		"DELETE /api/v1/groups/{group}/expect-members":        s.cancelExpectation,
 		"POST /api/v1/groups/{group}/admit":                   s.keeps(s.admit),
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
+		"POST /api/v1/groups/{group}/coordinator":             s.moveCoordinator,
+		"POST /api/v1/groups/{group}/reload-coordinator":      s.reloadCoordinator,
+		"GET /api/v1/groups/{group}/committed":                s.getCommitted,
 		"POST /api/v1/groups/{group}/offsets":                 s.keeps(s.resetOffsets),
 		"POST /api/v1/groups/{group}/members/{member}/pause":  s.pause,
 		"POST /api/v1/groups/{group}/members/{member}/resume": s.resume,
 		"POST /api/v1/groups/{group}/members/{member}/evict":  s.evict,
+		"POST /api/v1/groups/{group}/members/{member}/fence":  s.fence,
 
 		"POST /api/v1/instances/{instance}":            s.keeps(s.startInstance),
 		"POST /api/v1/instances/{instance}/stopping":   s.onInstance(s.beginStop),
@@ -94,6 +100,7 @@ func (s *server) routes() map[string]endpoint {
 		"POST /api/v1/instances/{instance}/crash":      s.onInstance(s.crashInstance),
 
 		"GET /api/v1/sessions":         s.listSessions,
+		"DELETE /api/v1/sessions":      s.evictAllSessions,
 		"DELETE /api/v1/sessions/{id}": s.evictSession,
 
 		"GET /api/v1/faults":         s.listFaults,

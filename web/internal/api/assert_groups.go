@@ -15,6 +15,7 @@ func (s *server) groupAssertions() map[string]endpoint {
 	type g = *fakekafka.Group
 	return map[string]endpoint{
 		"GET wait/stable":       s.onGroup(awaitStable, "members"),
+		"GET wait/balanced":     s.onGroup(awaitBalanced, "topics"),
 		"GET wait/lag":          s.onLag(g.AwaitLag, "max"),
 		"GET check/lag":         s.onLag(g.RequireLag, "lag"),
 		"GET wait/committed":    s.onOffset(g.AwaitCommitted),
@@ -64,6 +65,11 @@ func (s *server) onGroup(bind func(*fakekafka.Group, *query) assertion, paramete
 func awaitStable(g *fakekafka.Group, q *query) assertion {
 	members := int(q.natural("members", math.MaxInt32))
 	return func(tb testing.TB) { g.AwaitStable(tb, members) }
+}
+
+func awaitBalanced(g *fakekafka.Group, q *query) assertion {
+	topics := q.topics("topics")
+	return func(tb testing.TB) { g.AwaitBalanced(tb, topics...) }
 }
 
 func requireLeft(g *fakekafka.Group, q *query) assertion {

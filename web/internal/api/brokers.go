@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -22,6 +23,14 @@ func (s *server) listBrokers(*http.Request) (any, error) {
 	return object{"brokers": convert(s.core.Brokers(), func(b core.Broker) object {
 		return object{"id": b.ID, "address": b.Address, "rack": b.Rack, "running": b.Running, "leader_count": leads[b.ID]}
 	})}, nil
+}
+
+// checkBrokerID checks an ID in a request's body. The broker may be stopped.
+func (s *server) checkBrokerID(id int) error {
+	if ids := s.k.NodeIDs(); !slices.Contains(ids, id) {
+		return fmt.Errorf("there is no broker %d; the IDs are %v", id, ids)
+	}
+	return nil
 }
 
 // broker returns the broker in the request's path, which must be running or stopped as given.

@@ -118,18 +118,26 @@ func (s *server) processEnd(group, member string) string {
 // group returns the group in the request's path, which must exist.
 func (s *server) group(r *http.Request) (*fakekafka.Group, error) {
 	g := s.k.Group(r.PathValue("group"))
-	var exists, isUnled bool
-	s.core.Backend.Look(func() { // together, because a broker may start in between
-		_, exists = s.core.Backend.GroupState(g.ID())
-		isUnled = s.core.Backend.Unled(g.ID())
-	})
+	_, exists, err := s.lookUpGroup(g)
 	switch {
-	case isUnled:
-		return nil, conflict(fmt.Errorf("the coordinator of group %.255q is not running; start the stopped brokers", g.ID()))
+	case err != nil:
+		return nil, err
 	case !exists:
 		return nil, notFound(fmt.Errorf("there is no group %.255q", g.ID()))
 	}
 	return g, nil
+}
+
+// lookUpGroup returns an error while the group's coordinator is not running, because its state is
+// then unknown.
+func (s *server) lookUpGroup(g *fakekafka.Group) (state fakekafka.GroupState, exists bool, err error) {
+	s.core.Backend.Look(func() { // together, because a broker may start in between
+		state, exists = s.core.Backend.GroupState(g.ID())
+		if s.core.Backend.Unled(g.ID()) {
+			err = conflict(fmt.Errorf("the coordinator of group %.255q is not running; start the stopped brokers", g.ID()))
+		}
+	})
+	return state, exists, err
 }
 
 func (s *server) listGroups(r *http.Request) (any, error) {

@@ -47,3 +47,11 @@ func (s *server) evict(r *http.Request) (any, error) {
 	}
 	return nil, conflict(m.Evict())
 }
+
+func (s *server) fence(r *http.Request) (any, error) {
+	m, err := s.member(r)
+	if err := cmp.Or(err, noBody(r)); err != nil {
+		return nil, err
+	}
+	return nil, conflict(m.Fence())
+}

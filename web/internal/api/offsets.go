@@ -10,6 +10,27 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
+// getCommitted reads any partition, whereas a group's description has only those that count as lag.
+// The group need not exist.
+func (s *server) getCommitted(r *http.Request) (any, error) {
+	q := parseQuery(r, "topic", "partition")
+	topic, partition := q.partition()
+	if q.err != nil {
+		return nil, q.err
+	}
+	state, _, err := s.lookUpGroup(s.k.Group(r.PathValue("group")))
+	if err != nil {
+		return nil, err
+	}
+	topic = s.k.Name(topic)
+	for _, o := range state.Offsets {
+		if o.Topic == topic && o.Partition == partition && o.Offset >= 0 { // in Kafka, -1 means none
+			return object{"offset": o.Offset}, nil
+		}
+	}
+	return object{"offset": nil}, nil
+}
+
 type offsetReset struct {
 	To        string     `json:"to"`
 	Topic     string     `json:"topic"`

@@ -179,6 +179,23 @@ paths:
       responses:
         "204": {description: The broker accepts connections.}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/clients/{client}/connections:
+    parameters: [{name: client, in: path, required: true, description: "A client ID or an instance's name.", schema: {type: string}}]
+    delete:
+      operationId: dropConnections
+      summary: Close all connections of a client
+      description: The client can reconnect at once. The broker logs a warning if no such client has ever sent a request.
+      responses:
+        "200":
+          description: The connections are closed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [dropped]
+                properties:
+                  dropped: {type: integer, description: The number of connections that were open.}
+        4XX: {$ref: "#/components/responses/Error"}
 
   /api/v1/topics:
     get:
@@ -607,6 +624,21 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/balanced:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitBalanced
+      summary: Wait until the group is stable, and its partitions have owners and are spread evenly
+      description: It admits no client in lockstep.
+      parameters:
+        - name: topics
+          in: query
+          explode: false
+          description: Each of these topics must be spread evenly. By default the partitions of all topics count together.
+          schema: {type: array, minItems: 1, items: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/balanced:
     parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
     get:
@@ -854,6 +886,58 @@ paths:
       responses:
         "204": {description: The rebalance has started.}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/coordinator:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: moveCoordinator
+      summary: Make a running broker the group's coordinator
+      description: |
+        Members get NOT_COORDINATOR, find the new coordinator and keep their generation or epoch. If the
+        broker is already the coordinator, nothing changes. The group need not exist.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [broker]
+              properties:
+                broker: {type: integer, description: The ID of the new coordinator.}
+      responses:
+        "204": {description: The broker is the coordinator.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/reload-coordinator:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: reloadCoordinator
+      summary: Make the group's coordinator reload its state, as after a restart
+      description: Waiting requests get NOT_COORDINATOR. Members keep their generation or epoch. The group need not exist.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The state is reloaded.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/committed:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      operationId: getCommitted
+      summary: Return the committed offset of a partition
+      description: |
+        The group need not exist or subscribe to the topic. A share group commits no offsets. The status
+        is 409 while the group's coordinator is not running.
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+      responses:
+        "200":
+          description: The committed offset.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [offset]
+                properties:
+                  offset: {type: integer, format: int64, nullable: true, description: It is null if there is none.}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/offsets:
     parameters: [{$ref: "#/components/parameters/Group"}]
     post:
@@ -910,6 +994,16 @@ paths:
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "204": {description: The member is removed.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/members/{member}/fence:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Member"}]
+    post:
+      operationId: fenceMember
+      summary: Make a member's next request fail, as if another process had replaced it
+      description: A dynamic member joins again. A static member gets FENCED_INSTANCE_ID and keeps its place.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The member is fenced.}
         4XX: {$ref: "#/components/responses/Error"}
 
   /api/v1/instances/{instance}:
@@ -978,6 +1072,21 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Sessions"}
+        4XX: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: evictAllSessions
+      summary: Evict all fetch sessions
+      description: That includes a session whose first fetch is still waiting for records, and which is not listed yet.
+      responses:
+        "200":
+          description: The sessions are evicted.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [evicted]
+                properties:
+                  evicted: {type: integer, description: Their number.}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/sessions/{id}:
     parameters: [{$ref: "#/components/parameters/ID"}]

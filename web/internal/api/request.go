@@ -71,7 +71,7 @@ type query struct {
 }
 
 // listParameters have comma-separated values.
-var listParameters = []string{"offsets", "only"}
+var listParameters = []string{"offsets", "only", "topics"}
 
 // parseQuery rejects what a route would silently ignore: an unknown parameter, such as a misspelled
 // filter, and a second value of a parameter. Every route with parameters calls it.

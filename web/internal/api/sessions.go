@@ -44,3 +44,7 @@ func (s *server) evictSession(r *http.Request) (any, error) {
 	}
 	return nil, s.history.unknownID(fmt.Errorf("there is no fetch session %.20q", r.PathValue("id")))
 }
+
+func (s *server) evictAllSessions(*http.Request) (any, error) {
+	return object{"evicted": s.k.FetchSessions().EvictAll()}, nil
+}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -163,8 +162,8 @@ func (s *server) moveLeader(r *http.Request) (any, error) {
 	if partition < 0 || int(partition) >= len(info.Partitions) {
 		return nil, fmt.Errorf("partition must be from 0 to %d", len(info.Partitions)-1)
 	}
-	if ids := s.k.NodeIDs(); !slices.Contains(ids, broker) {
-		return nil, fmt.Errorf("there is no broker %d; the IDs are %v", broker, ids)
+	if err := s.checkBrokerID(broker); err != nil {
+		return nil, err
 	}
 	if err := s.k.Topic(info.Name).MoveLeader(partition, broker); err != nil {
 		return nil, conflict(err)
