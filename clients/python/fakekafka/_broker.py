@@ -15,7 +15,7 @@ from fakekafka._group import Group
 from fakekafka._instance import Instance, addresses_in
 from fakekafka._record import parse_record
 from fakekafka._topic import Topic
-from fakekafka._values import Seconds, duration, post_body
+from fakekafka._values import Seconds, duration, post_body, segment
 
 __tracebackhide__ = True
 
@@ -150,6 +150,15 @@ class Broker:
         """Start a stopped broker on its previous port."""
         self._post(f"brokers/{broker:d}/start")
 
+    def drop_connections(self, client: str) -> int:
+        """Close the connections of a client ID or an instance, and return their number."""
+        path = f"clients/{segment(client)}/connections"
+        return int(self._api.call("DELETE", path)["dropped"])
+
+    def evict_all_sessions(self) -> int:
+        """Evict all fetch sessions, as a full cache would, and return their number."""
+        return int(self._api.call("DELETE", "sessions")["evicted"])
+
     def fast_forward(self, seconds: Seconds) -> None:
         """Move the brokers' clock. Members that keep heartbeating do not expire."""
         self._post(FAST_FORWARD, {"duration": duration(seconds)})
@@ -157,6 +166,13 @@ class Broker:
     def wait_idle(self, *, timeout: Seconds | None = None) -> None:
         """Wait until every group is stable without lag, and no request is in flight."""
         self._api.wait("wait/idle", timeout)
+
+    def wait_sessions_reopened(self, *, timeout: Seconds | None = None) -> None:
+        """Wait until the clients of all evicted fetch sessions have opened new ones.
+
+        It fails at once if no session was evicted, as with clients that use none.
+        """
+        self._api.wait("wait/sessions-reopened", timeout)
 
     def reset(self) -> None:
         """Return the broker to its state after startup. Close its clients first."""

@@ -31,7 +31,8 @@ def finish(broker: Broker) -> list[str]:
     ended = [undo for undo in effects.undo[effects.kept :] if undo]
     del effects.undo[effects.kept :]
     problems, effects.unreported = effects.unreported, []
-    if any(effects.undo):
+    if any(effects.undo):  # a release would end the fixtures' effects too
+        problems += _still_held(api, ended)
         _send(api, [*reversed(ended), Undo("DELETE", "delays", "delays")])
         return problems
     try:
@@ -42,6 +43,20 @@ def finish(broker: Broker) -> list[str]:
     _send(api, [undo for undo in ended if undo.path.endswith("/start")])
     effects.reported.update(unused)
     return problems + unused
+
+
+def _still_held(api: API, effects: list[Undo]) -> list[str]:
+    """Describe the holds among the effects that block something now."""
+    held = []
+    for undo in effects:
+        if not undo.path.startswith("faults/"):
+            continue
+        with suppress(*_ERRORS):  # it blocks nothing, was removed, or is not a hold
+            api.wait(undo.path + "/wait/held", 0)
+            held.append(
+                f"at the end of the test {undo.what} still holds something. Remove it"
+            )
+    return held
 
 
 def _send(api: API, requests: list[Undo]) -> None:

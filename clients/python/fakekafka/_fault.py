@@ -14,7 +14,10 @@ __tracebackhide__ = True
 
 
 class Fault:
-    """A fault or a hold, from Broker.fault or Group.hold. A with block removes it."""
+    """A fault or a hold, from Broker.fault or Group.hold. A with block removes it.
+
+    After its removal, its waits raise LookupError.
+    """
 
     def __init__(self, api: API, rule: dict[str, object]) -> None:
         self._api = api

@@ -2,9 +2,9 @@
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from contextlib import AbstractContextManager, ExitStack
+from contextlib import AbstractContextManager, ExitStack, suppress
 from functools import partial
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 from fakekafka import _guards
 from fakekafka._aio import AsyncGroup
@@ -34,12 +34,18 @@ class Member:
         """Stop responding to the member's client, as if its process hung.
 
         The pause begins at once. If the result is used in a with statement, the pause
-        ends with the block.
+        ends with the block, unless it has ended already.
         """
         self._api.call("POST", self._path + "/pause")
         block = ExitStack()
-        block.callback(self.resume)
+        block.callback(self._end_pause)
         return block
+
+    def _end_pause(self) -> None:
+        try:
+            self.resume()
+        except AssertionError:  # it has ended, for example with its instance's restart
+            self._api.effects.remember("POST", self._path + "/resume", None, None)
 
     def resume(self) -> None:
         """End the pause, even if the member has expired."""
@@ -48,6 +54,13 @@ class Member:
     def evict(self) -> None:
         """Remove the member, as its session timeout would. A running client rejoins."""
         self._api.call("POST", self._path + "/evict")
+
+    def fence(self) -> None:
+        """Make the member's next request fail, as if another process had replaced it.
+
+        A dynamic member rejoins. A static member gets FENCED_INSTANCE_ID.
+        """
+        self._api.call("POST", self._path + "/fence")
 
 
 class Group:
@@ -79,10 +92,11 @@ class Group:
         return Member(self._api, self._path, name)
 
     def only(self, *topics: str) -> "Group":
-        """Return the group with lag, fetching and delivery checks of only these topics."""
-        if not topics or any(not topic or "," in topic for topic in topics):
-            raise ValueError(f"only needs the names of topics, not {topics!r}")
-        return Group(self._api, self.name, ",".join(topics))
+        """Return the group with lag, fetching and delivery checks of only these topics.
+
+        The limit also applies to wait_balanced.
+        """
+        return Group(self._api, self.name, _topic_list("only", topics))
 
     def assignment(self) -> dict[str, dict[str, list[int]]]:
         """Return each member's partitions by topic.
@@ -90,7 +104,7 @@ class Group:
         The key is the member's client ID, or its member ID if members share a client ID
         or an instance.
         """
-        members = self._api.call("GET", self._path)["members"]
+        members = self._describe().get("members", [])
         uses = Counter(m["client_id"] for m in members)
         return {
             m["client_id"] if uses[m["client_id"]] == 1 else m["id"]: m["owned"]
@@ -98,10 +112,28 @@ class Group:
         }
 
     def committed(self, topic: str, partition: int) -> int | None:
-        """Return the committed offset, or None if there is none."""
-        offsets = self._api.call("GET", self._path)["offsets"]
-        committed = {(o["topic"], o["partition"]): o["committed"] for o in offsets}
-        return committed.get((topic, partition))
+        """Return the committed offset, or None if there is none.
+
+        A share group commits no offsets, so its result is the partition's start offset.
+        """
+        path = self._path + "/committed"
+        response = self._api.call("GET", path, topic=topic, partition=partition)
+        offset: int | None = response["offset"]
+        if offset is not None:
+            return offset
+        group = self._describe()
+        if group.get("protocol") != "share":
+            return None
+        starts = {
+            (o["topic"], o["partition"]): o["committed"] for o in group["offsets"]
+        }
+        return starts.get((topic, partition))
+
+    def _describe(self) -> dict[str, Any]:
+        """Return the group's state, which is empty if the group does not exist."""
+        with suppress(LookupError):
+            return dict(self._api.call("GET", self._path))
+        return {}
 
     def lockstep(self) -> None:
         """Let members join only when wait_stable asks for them, until the test ends."""
@@ -125,6 +157,21 @@ class Group:
     def rebalance(self) -> None:
         """Start a rebalance."""
         self._api.call("POST", self._path + "/rebalance")
+
+    def move_coordinator(self, broker: int) -> None:
+        """Make a running broker the coordinator. It does nothing if it already is.
+
+        Members find the new coordinator and keep their partitions. With one broker, use
+        reload_coordinator.
+        """
+        self._api.call("POST", self._path + "/coordinator", {"broker": broker})
+
+    def reload_coordinator(self) -> None:
+        """Make the coordinator reload its state, as after a restart.
+
+        Waiting requests get NOT_COORDINATOR. Members keep their partitions.
+        """
+        self._api.call("POST", self._path + "/reload-coordinator")
 
     def hold(self, step: Step) -> Fault:
         """Block the group at a step until the hold is removed."""
@@ -162,6 +209,21 @@ class Group:
             for member, topics in assignment.items()
         }
         self._wait("assignment", timeout, {"assignment": wanted})
+
+    def wait_owner(
+        self, topic: str, partition: int, member: str, *, timeout: Seconds | None = None
+    ) -> None:
+        """Wait until the member or instance with this name owns a partition."""
+        self._wait("owner", timeout, topic=topic, partition=partition, member=member)
+
+    def wait_balanced(self, *topics: str, timeout: Seconds | None = None) -> None:
+        """Wait until the group is stable and each of these topics is spread evenly.
+
+        Without topics, the partitions of all topics count together, as in
+        assert_balanced. In lockstep, it admits no client.
+        """
+        named = _topic_list("wait_balanced", topics) if topics else None
+        self._wait("balanced", timeout, topics=named)
 
     def mark_handled(self, topic: str, partition: int, offset: int) -> None:
         """Report that the application has finished a record, for assert_handled."""
@@ -211,3 +273,10 @@ class Group:
 
     def _check(self, name: str, **query: object) -> None:
         self._api.call("GET", f"{self._path}/check/{name}", only=self._only, **query)
+
+
+def _topic_list(method: str, topics: tuple[str, ...]) -> str:
+    """Return topics as the value of a parameter."""
+    if not topics or any(not topic or "," in topic for topic in topics):
+        raise ValueError(f"{method} needs the names of topics, not {topics!r}")
+    return ",".join(topics)

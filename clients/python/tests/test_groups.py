@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from aiokafka import AIOKafkaConsumer  # type: ignore[import-untyped]
 from aiokafka.coordinator.assignors import roundrobin  # type: ignore[import-untyped]
-from confluent_kafka import KafkaError, Producer, TopicPartition
+from confluent_kafka import KafkaError, Producer, ShareConsumer, TopicPartition
 from consumers import LONG, SHORT, consumer, polling, receive, until
 from fakekafka import Broker
 
@@ -28,6 +28,9 @@ def test_waits(kafka: Broker) -> None:
         group.wait_assignment({"a": {"orders": range(1)}}, timeout=LONG)
         with pytest.raises(AssertionError):
             group.wait_assignment({"b": {"orders": [0]}}, timeout=SHORT)
+        group.wait_owner("orders", 0, "a", timeout=LONG)
+        with pytest.raises(AssertionError, match="a owns it"):
+            group.wait_owner("orders", 0, "b", timeout=SHORT)
 
         assert group.committed("orders", 0) is None
         client.commit(message=first, asynchronous=False)
@@ -43,6 +46,39 @@ def test_waits(kafka: Broker) -> None:
         client.commit(message=second, asynchronous=False)
         group.wait_lag(timeout=LONG)
         kafka.wait_idle(timeout=LONG)
+
+
+def test_state_of_a_group_that_does_not_exist(kafka: Broker) -> None:
+    group = kafka.group("billing")
+    assert group.committed("orders", 0) is None
+    assert group.assignment() == {}
+
+
+def test_commit_outlives_its_subscription(kafka: Broker) -> None:
+    group = kafka.group("billing")
+    kafka.topic("old").create(1)
+    kafka.topic("old").produce("a")
+    kafka.post("groups/billing/offsets", to="latest", topic="old")
+    with polling(kafka, "a"):
+        group.wait_stable(1, timeout=LONG)
+        assert group.committed("old", 0) == 1
+        assert group.committed("old", 1) is None
+    kafka.stop_broker(1)
+    with pytest.raises(AssertionError, match="coordinator .* is not running"):
+        group.committed("old", 0)
+
+
+def test_committed_of_a_share_group_is_its_start_offset(kafka: Broker) -> None:
+    group = kafka.group("workers")
+    client = ShareConsumer(kafka.confluent_config("a", {"group.id": group.name}))
+    client.subscribe(["orders"])
+    until(lambda: not client.poll(0.02) and group.assignment())
+    client.close()
+    group.wait_stable(0, timeout=LONG)
+    kafka.topic("orders").produce("a", "b")
+    kafka.post("groups/workers/offsets", to="latest", topic="orders")
+    assert group.committed("orders", 0) == 2
+    assert group.committed("orders", 1) is None
 
 
 def test_commit_assertions(kafka: Broker) -> None:
@@ -88,9 +124,16 @@ def test_balanced(kafka: Broker, strategy: str) -> None:
         group.assert_no_double_owner()
         if strategy == "roundrobin":
             group.assert_balanced()
+            group.wait_balanced(timeout=LONG)
         else:  # range gives the first partition of each topic to the same member
             with pytest.raises(AssertionError):
                 group.assert_balanced()
+            with pytest.raises(AssertionError, match="could move"):
+                group.wait_balanced(timeout=SHORT)
+            group.wait_balanced(*topics, timeout=LONG)
+            group.only("orders").wait_balanced(timeout=LONG)
+            with pytest.raises(ValueError, match="names of topics"):
+                group.wait_balanced("orders,refunds")
 
 
 @pytest.mark.parametrize("strategy", ["roundrobin", "cooperative-sticky"])
@@ -182,6 +225,9 @@ def test_fault(kafka: Broker) -> None:
     fault.wait_count(timeout=LONG)
     with kafka.fault("Produce", error=error) as removed:
         assert send() == KafkaError.MSG_SIZE_TOO_LARGE
+        removed.wait_count(timeout=LONG)
+    with pytest.raises(LookupError):
+        removed.wait_count(timeout=SHORT)
     removed.remove()
     with kafka.fault("Produce", "delay", delay=0.01):
         assert send() is None

@@ -161,6 +161,24 @@ def test_crash_and_restart(kafka: Broker) -> None:
         group.wait_assignment({"a": {"orders": range(4)}}, timeout=LONG)
 
 
+@pytest.mark.parametrize("end", ["restart", "resume", "release"])
+def test_a_pause_may_end_inside_its_block(kafka: Broker, end: str) -> None:
+    group, a = kafka.group("billing"), kafka.instance("a")
+    with polling(kafka, "x", bootstrap_servers=a.bootstrap):
+        group.wait_stable(1, timeout=LONG)
+        with group.member("a").pause():
+            if end == "restart":
+                a.crash()
+                kafka.instance("a")
+            elif end == "resume":
+                group.member("a").resume()
+            else:
+                kafka.post("release")
+        assert not any(kafka._api.effects.undo)  # or a fixture's would prevent a reset
+        with pytest.raises(AssertionError, match="not paused"):
+            group.member("a").resume()
+
+
 def test_a_blocking_fast_forward_may_expire_a_crashed_instance(
     kafka: Broker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -259,6 +259,58 @@ def test_clients_close_after_the_release(
     assert Path("closed").read_text().count("closed") == 9
 
 
+def test_a_hold_that_blocks_fails_beside_a_fixtures_fault(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import fakekafka, pytest
+        from confluent_kafka import Producer
+        from consumers import polling
+
+        @pytest.fixture(scope="module")
+        def kafka():
+            with fakekafka.start("-topic", "orders") as broker:
+                broker.fault("DeleteTopics", "drop", optional=True)
+                yield broker
+
+        @pytest.fixture(scope="module")
+        def producer(kafka): return Producer(kafka.confluent_config("shop"))
+
+        @pytest.fixture
+        def member(kafka):
+            with polling(kafka, "a"): yield
+
+        def block(kafka, producer):
+            assert producer.flush(60) == 0
+            hold = kafka.fault("Produce", "hold")
+            producer.produce("orders", b"order")
+            hold.wait_held(timeout=60)
+            return hold
+
+        def test_request(kafka, producer): block(kafka, producer)
+        def test_step(kafka, member): kafka.group("billing").hold("Beat").wait_held(timeout=60)
+        def test_removed(kafka, producer): block(kafka, producer).remove()
+        def test_not_reached(kafka): kafka.group("audit").hold("Leave")
+        def test_no_hold(kafka): kafka.fault("DeleteGroups", "drop", optional=True)
+
+        @pytest.fixture(scope="class")
+        def blocked(kafka, producer): block(kafka, producer)
+        @pytest.mark.usefixtures("blocked")
+        class TestKept:
+            def test_first(self): pass
+            def test_last(self): pass
+    """
+    (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
+    reports = failures(source, 5)
+    assert {name: phase for name, (phase, _, _) in reports.items()} == {
+        "test_request": "call",
+        "test_step": "call",
+        "TestKept::test_last": "teardown",
+    }
+    assert all("still holds" in message for _, message, _ in reports.values())
+    assert "Beat" in reports["test_step"][1]
+
+
 def test_start_checks_faults_without_the_plugin(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
