@@ -61,7 +61,7 @@ func (c *Cluster) ClientTraces(scope string) []*ClientTrace {
 		}
 	}
 	m := c.Meta.Load()
-	for _, s := range c.Journal.UnknownTopics.VisibleTo(scope) {
+	for _, s := range append(c.Journal.ListedTopics.VisibleTo(scope), c.Journal.Discards.MissingTopics(scope)...) {
 		switch t := traces[s.Client]; {
 		case t == nil:
 		case s.Topic == journal.AllTopics:

@@ -84,6 +84,9 @@ func (h *Handler) createRequested(r *transport.Request, req *kmsg.CreateTopicsRe
 	resp.Topics = slices.Concat(resp.Topics, duplicated, prohibited)
 	if len(plans) > 0 && !req.ValidateOnly {
 		h.Meta.CreateTopics(plans)
+		for _, p := range plans {
+			h.Journal.Discards.ForgetLookups(p.Name, r.ClientKey())
+		}
 	}
 	mutations.End(resp)
 	return resp

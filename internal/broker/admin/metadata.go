@@ -26,7 +26,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
 	if req.Topics == nil || r.Version == 0 && len(req.Topics) == 0 {
-		h.Journal.UnknownTopics.Add(r.Session.Scope(), r.ClientID, journal.AllTopics)
+		h.Journal.ListedTopics.Add(r.Session.Scope(), r.ClientID, journal.AllTopics)
 		for _, name := range m.TopicNames() {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, req, m.Topic(name)))
 		}
@@ -58,7 +58,6 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
-			h.Journal.UnknownTopics.Add(r.Session.Scope(), r.ClientID, name)
 			missing = append(missing, name)
 		}
 		t := protocol.UnknownTopic(&name, [16]byte{}, code)
@@ -72,7 +71,27 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 	if len(create) > 0 {
 		h.autoCreateFor(r, req, resp, create)
 	}
+	h.noteFailedLookups(r, resp, missing, false)
+	h.noteFailedLookups(r, resp, create, true)
 	return resp, nil
+}
+
+// noteFailedLookups records the errors that a response has for some missing topics.
+func (h *Handler) noteFailedLookups(r *transport.Request, resp *kmsg.MetadataResponse, names []string, creates bool) {
+	for _, t := range resp.Topics {
+		if len(names) == 0 {
+			return
+		}
+		if *t.Topic != names[0] { // both are in request order
+			continue
+		}
+		if t.ErrorCode != 0 {
+			h.Journal.Discards.Add(journal.Discard{
+				Kind: journal.LookupFailed, At: h.Clock.Now(), Topic: names[0], Client: r.ClientKey(), Code: wire.Code(t.ErrorCode), Creates: creates,
+			})
+		}
+		names = names[1:]
+	}
 }
 
 // checkMetadataRequest rejects topic IDs before v12, and entries with neither a name nor an ID.

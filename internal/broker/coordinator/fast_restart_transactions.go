@@ -85,7 +85,7 @@ func (f *FastRestart) abortTransactions(group string, d Disconnected) {
 			continue
 		}
 		if effects, err := sh.Abort(now, id, transactionSkipped); err == nil { // it fails if none is open
-			tc.apply(now, sh, effects)
+			tc.applyUnasked(now, sh, effects)
 			f.co.Log.Info("transaction aborted: "+transactionSkipped, "transactional.id", id)
 		}
 	}

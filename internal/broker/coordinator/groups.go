@@ -292,6 +292,9 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		co.clients.Observe(time.Now(), sh, ev, from)
 		co.numberMember(ev, from)
 		co.Journal.Unresolved.Observe(ev)
+		if ev.Kind == groups.EventOffsetsExpired {
+			co.noteExpiredOffsets(ev)
+		}
 		if sh.IsShareGroup(ev.Group) {
 			co.ledger.ApplyShared(ev, eventSender(ev, from))
 		} else {
@@ -311,6 +314,8 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 			ev.MalformedSubscription, ev.Traits = hasMalformedSubscription(w.Body), w.Traits
 			rejected = append(rejected, ev.Event)
 			co.Journal.Unresolved.Add(ev)
+		} else {
+			co.recordOldEpochs(w.Body)
 		}
 		if group, member, _ := wire.MemberOf(w.Body); member != "" || wire.Key(w.Body.Key()) == wire.JoinGroup {
 			co.clients.Group(group).Responded(time.Now(), &w.Request, r.Response, isRejection)

@@ -54,7 +54,7 @@ func (tc *Transactions) onShard(id string, do func(now time.Time, sh *txnShard) 
 
 func (tc *Transactions) abort(now time.Time, sh *txnShard, id string) error {
 	effects, err := sh.Abort(now, id, "aborted by the test")
-	tc.apply(now, sh, effects)
+	tc.applyUnasked(now, sh, effects)
 	return err
 }
 
@@ -92,7 +92,7 @@ func (tc *Transactions) applyControl(now time.Time, sh *txnShard, id string, c t
 	case expireID:
 		effects, err = sh.Expire(id)
 	}
-	tc.apply(now, sh, effects)
+	tc.applyUnasked(now, sh, effects)
 	return err
 }
 

@@ -176,7 +176,7 @@ func (tc *Transactions) abortAged(now time.Time, sh *txnShard) {
 			cause += tc.Audience.Pick(" in time that FastForward skipped", " in time that a fast-forward skipped")
 		}
 		if fx, err := sh.Abort(now, d.TransactionalID, cause); err == nil { // or else at the next check
-			tc.apply(now, sh, fx)
+			tc.applyUnasked(now, sh, fx)
 		}
 	}
 }

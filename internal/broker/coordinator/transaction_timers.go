@@ -17,7 +17,7 @@ func (tc *Transactions) schedule() {
 		tc.each(func(sh *txnShard) {
 			if len(sh.ongoing) > 0 {
 				tc.abortAged(now, sh)
-				tc.apply(now, sh, sh.AbortTimedOut(now))
+				tc.applyUnasked(now, sh, sh.AbortTimedOut(now))
 			}
 		})
 	})
@@ -28,7 +28,7 @@ func (tc *Transactions) schedule() {
 	timeouts.KeepsPhase = tc.hasIDs
 
 	tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
-		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
+		tc.each(func(sh *txnShard) { tc.applyUnasked(now, sh, sh.RemoveExpired(now)) })
 	}).Idle = func(time.Time) bool { return !tc.hasIDs() }
 }
 

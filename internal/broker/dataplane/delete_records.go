@@ -1,11 +1,14 @@
 package dataplane
 
 import (
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -56,7 +59,7 @@ func (h *Handler) deleteUpTo(r *transport.Request, topic string, index int32, of
 		return -1, wire.NotLeaderOrFollower
 	}
 	low := int64(-1)
-	code := p.Update(func(l *partitionlog.Log) wire.Code {
+	code := p.UpdateStart(fmt.Sprintf("a DeleteRecords request of client %q", display.Bounded(r.ClientID)), func(l *partitionlog.Log) wire.Code {
 		var code int16
 		low, code = l.DeleteRecords(offset)
 		return wire.Code(code)

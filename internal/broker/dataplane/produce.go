@@ -5,10 +5,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -269,7 +271,9 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 	if err != nil && p.req.Acks == 0 && wire.Code(err.Code) == wire.PolicyViolation {
 		// The memory is full. Unlike other errors with acks=0, this one leaves the connection open.
 		// Closing it would also lose the requests that follow, and nothing would count those.
-		p.h.Journal.Rejected.Discard(part.Topic, partitionlog.Batch(e.batch).RecordCount())
+		p.h.Journal.Discards.Add(journal.Discard{
+			Kind: journal.RecordsNotStored, At: p.h.Clock.Now(), Topic: part.Topic, Count: partitionlog.Batch(e.batch).RecordCount(),
+		})
 		r.Explain(wire.PolicyViolation, err.Message)
 		return
 	}
@@ -290,6 +294,9 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		p.h.Log.Debug("batch rejected", "client", r.ClientID, "topic", part.Topic, "partition", part.Index,
 			"code", wire.Code(err.Code).String(), "reason", err.Reason)
 		return
+	}
+	if !part.Produced.Load() {
+		part.Produced.Store(true)
 	}
 	// Followers that are not stalled share the leader's log, so acks=-1 usually need not wait.
 	if after := part.State.Load(); p.req.Acks == -1 && len(s.Stalled)+len(after.Stalled) > 0 {
@@ -312,6 +319,21 @@ func (e *produceEntry) rejectBadRecords() {
 	e.resp.Partition, e.leader = partition, -1
 	e.resp.BaseOffset, e.resp.LogAppendTime = -1, -1
 	e.reject(e.bad, -1)
+}
+
+// noteRejected records the error of a batch for an existing partition.
+func (p *produceOp) noteRejected(e *produceEntry) {
+	d := journal.Discard{
+		Kind: journal.BatchRejected, At: p.h.Clock.Now(), Topic: e.part.Topic, Client: p.r.ClientKey(), Code: wire.Code(e.resp.ErrorCode), Count: 1,
+	}
+	reason := e.resp.ErrorMessage
+	if len(e.resp.ErrorRecords) > 0 { // the batch's message only wraps these
+		reason = e.resp.ErrorRecords[0].ErrorMessage
+	}
+	if reason != nil {
+		d.Reason = display.Bounded(*reason)
+	}
+	p.h.Journal.Discards.Add(d)
 }
 
 func (p *produceOp) response() protocol.Response {
@@ -341,11 +363,7 @@ func (p *produceOp) response() protocol.Response {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.Deleted.Load() {
-			reason := e.resp.ErrorMessage
-			if len(e.resp.ErrorRecords) > 0 { // the batch's message only wraps these
-				reason = e.resp.ErrorRecords[0].ErrorMessage
-			}
-			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode), reason)
+			p.noteRejected(e)
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)

@@ -14,16 +14,16 @@ import (
 // Journal records the events and requests of one cluster.
 type Journal struct {
 	eventloop.Env
-	history       history        // owned by the control loop
-	hidden        *hiddenClients // owned by the control loop; nil unless Hide was called
-	Unresolved    Unresolved
-	Clients       Clients
-	Rejected      BatchRejections
-	UnknownTopics TopicLookups // topics that clients requested and that did not exist
-	WantedTopics  WantedTopics
-	AutoCreated   TopicLookups // topics that a client's request created
-	Retries       Retries
-	OnChange      func() // if set, it is called for each event that is not routine
+	history      history        // owned by the control loop
+	hidden       *hiddenClients // owned by the control loop; nil unless Hide was called
+	Unresolved   Unresolved
+	Clients      Clients
+	Discards     Discards
+	ListedTopics TopicLookups // the requests for AllTopics
+	WantedTopics WantedTopics
+	AutoCreated  TopicLookups // topics that a client's request created
+	Retries      Retries
+	OnChange     func() // if set, it is called for each event that is not routine
 
 	logs  sync.Mutex // guards live and the moves to ended, so that no request is counted twice
 	live  map[*RequestLog]logOrder

@@ -1,8 +1,11 @@
 package metadata
 
 import (
+	"fmt"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -78,8 +81,10 @@ func (st *Store) applyRetention(now time.Time) {
 func (p *Partition) applyRetention(now time.Time) partitionlog.Removed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	start := p.log.LogStart()
 	removed := p.log.ApplyRetention(now.UnixMilli())
 	if removed.Segments > 0 {
+		p.noteDeleted(start, retentionText(p.log.Config()))
 		p.changed()
 	}
 	return removed
@@ -89,7 +94,10 @@ func (st *Store) expireProducers(now time.Time) {
 	st.EachPartition(func(p *Partition) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.log.ExpireProducers(now.UnixMilli())
+		if n := p.log.ExpireProducers(now.UnixMilli()); n > 0 {
+			reason := fmt.Sprint("producer.id.expiration.ms is ", p.log.Config().ProducerIDExpirationMs)
+			p.noteDiscard(journal.Discard{Kind: journal.ProducersExpired, Offsets: ledgerLog{p}.Bounds(), Reason: reason, Count: n})
+		}
 	})
 }
 
@@ -143,7 +151,12 @@ func (p *Partition) compact(now time.Time, room int64) (partitionlog.CompactResu
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	res, err := p.log.CompactWithin(now.UnixMilli(), scratch, room)
-	p.mayHaveGaps = p.mayHaveGaps || res.RecordsRemoved > 0
+	if res.RecordsRemoved > 0 {
+		p.mayHaveGaps = true
+		segments := p.log.Segments() // the cleaner skips the last one
+		cleaned := ledger.Span{From: p.log.LogStart(), To: segments[len(segments)-1].Info().Base}
+		p.noteDiscard(journal.Discard{Kind: journal.RecordsCompacted, Offsets: cleaned, Count: res.RecordsRemoved})
+	}
 	p.changed()
 	return res, err
 }

@@ -73,7 +73,9 @@ func (st *Store) DropExpired() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		mayRoll := p.log.Config().CleanupCompact && p.log.Size() > 0
+		start := p.log.LogStart()
 		if p.log.DropExpired(now.UnixMilli()).Bytes > 0 || mayRoll {
+			p.noteDeleted(start, retentionText(p.log.Config()))
 			p.changed()
 		}
 	})

@@ -95,7 +95,9 @@ func (st *Store) makeRoom(dropped map[*Partition]int64) bool {
 			break
 		}
 		l.p.mu.Lock()
+		start := l.p.log.LogStart()
 		if n := l.p.log.DropOldest(now.UnixMilli(), proportion(want, l.size, droppable)+1).Bytes; n > 0 {
+			l.p.noteDeleted(start, st.Audience.Pick("MaxMemory", "-max-memory"))
 			l.p.changed()
 			dropped[l.p] += n
 			remaining -= n

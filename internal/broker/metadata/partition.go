@@ -49,8 +49,9 @@ type Partition struct {
 	// boundedSize. It belongs to the control loop.
 	compacted int64
 
-	Deleted atomic.Bool // set with mu held
-	Fetched atomic.Bool // a consumer has fetched it; for failure messages
+	Deleted  atomic.Bool // set with mu held
+	Fetched  atomic.Bool // a consumer has fetched it; for failure messages
+	Produced atomic.Bool // it has stored a batch of a client; for failure messages
 }
 
 // Append appends a batch to the log and notifies the watchers.

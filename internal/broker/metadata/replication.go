@@ -98,8 +98,10 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 		p.noteMarkers(end)
 	}
 	p.changed() // the data directory must see the truncation before the next append
-	p.store.Journal.RecordAbout(p.Topic, journal.EventTruncated, fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",
-		p.Topic, p.Index, end, before-1, s.Leader, s.Epoch))
+	text := fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",
+		p.Topic, p.Index, end, before-1, s.Leader, s.Epoch)
+	p.store.Journal.RecordAbout(p.Topic, journal.EventTruncated, text)
+	p.noteDiscard(journal.Discard{Kind: journal.RecordsTruncated, Reason: text})
 }
 
 // rewriteMarkers appends the markers that a truncation has removed. Kafka's coordinator repeats a

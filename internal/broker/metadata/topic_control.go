@@ -188,7 +188,7 @@ func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
 		return err
 	}
 	var end, high int64
-	code := p.Update(func(l *partitionlog.Log) wire.Code {
+	code := p.UpdateStart(st.byCall(), func(l *partitionlog.Log) wire.Code {
 		end, high = l.End(), l.HighWatermark()
 		_, code := l.DeleteRecords(offset)
 		return wire.Code(code)
@@ -221,7 +221,7 @@ func (st *Store) EmptyTopic(name string) error {
 		}
 		now := st.Clock.Now()
 		for _, p := range t.Partitions {
-			p.Update(func(l *partitionlog.Log) wire.Code {
+			p.UpdateStart(st.byCall(), func(l *partitionlog.Log) wire.Code {
 				own := l.Config()
 				deleting := own
 				deleting.CleanupDelete = true

@@ -138,7 +138,7 @@ func (st *Store) DeleteTopics(ts []*Topic) {
 		for _, p := range t.Partitions {
 			p.Delete()
 		}
-		st.Journal.Rejected.Forget(t.Name)
+		st.Journal.Discards.Forget(t.Name)
 		st.retireTopicID(t.Name)
 		st.Log.Info("topic deleted", "topic", t.Name)
 	}

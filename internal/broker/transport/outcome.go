@@ -28,6 +28,11 @@ func (c *Conn) ClientKey() journal.ClientKey {
 	return journal.ClientKey{Name: c.ClientID(), Process: c.FullName(""), Scope: c.Scope()}
 }
 
+// ClientKey identifies the request's client, which may be a scripted member.
+func (r *Request) ClientKey() journal.ClientKey {
+	return journal.ClientKey{Name: r.ClientID, Process: r.Session.FullName(""), Scope: r.Session.Scope()}
+}
+
 // Explain gives the reason for an error of the request, which its response may have no field for.
 // Only the first call counts.
 func (r *Request) Explain(code wire.Code, detail string) { r.explain(code, detail, false) }

@@ -19,6 +19,8 @@ const (
 	Certain Rank = iota
 	// Possible is something that a passing test can also have, such as an open transaction.
 	Possible
+	// Secondary is a possible cause beside a certain one. It gets the first of the lines that are left.
+	Secondary
 	// Background describes what the clients did instead. It gets the lines that are left.
 	Background
 	// Fallback is a question about the setup. It is shown only if no cause is certain.

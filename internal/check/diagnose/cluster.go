@@ -8,6 +8,7 @@
 // Where possible, print what the broker has observed instead of inferring a cause. Package
 // instances does that. It prints each connection's transport.Delay, the errors in journal.Clients,
 // and the goroutines of a process. A handler gives the reason for an error with Request.Explain.
+// A component that discards or rejects something adds it to journal.Discards.
 package diagnose
 
 import (

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -20,9 +19,9 @@ func (c Cluster) currentFindings() (all []Finding) {
 			all = append(all, c.Group(id).findings()...)
 		}
 	}
-	for _, l := range c.Broker.Journal.UnknownTopics.VisibleTo(c.Scope) {
+	for _, l := range c.Broker.Journal.Discards.MissingTopics(c.Scope) {
 		reported := slices.ContainsFunc(all, func(f Finding) bool { return f.Topic == l.Topic && f.ClientID == l.Client })
-		if l.Topic != journal.AllTopics && !reported && !c.Broker.Meta.HasTopic(l.Topic) {
+		if !reported && !c.Broker.Meta.HasTopic(l.Topic) {
 			all = append(all, Finding{Kind: MissingTopic, Topic: l.Topic, ClientID: l.Client,
 				Message: fmt.Sprintf("client %q asked for topic %q, which does not exist%s", l.Client, l.Topic, c.suggestion("", l.Topic))})
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -18,18 +17,13 @@ func (c Cluster) earlierEvents(w Wait) []Cause {
 	if w.For != Records { // otherwise the causes of each group include its skips
 		missed = append(missed, c.inputFindings(w.Topic, (*ledger.Group).Skipped)...)
 	}
-	var resent, truncations []string
+	var resent []string
 	if w.Mismatch {
 		resent = c.inputFindings(w.Topic, (*ledger.Group).Resent)
 	}
-	for _, e := range slices.Backward(c.Broker.Journal.HistoryVisibleTo(c.Scope)) {
-		if e.Kind == journal.EventTruncated {
-			truncations = append(truncations, fmt.Sprintf("at %s, %s", c.timeOf(e.At), display.OneLine(e.Cause)))
-		}
-	}
 	return []Cause{
 		Possible.Of("partitions", resent...), Possible.Of("partitions", missed...),
-		Possible.Of("truncations", truncations...), Possible.Of("brokers", c.pastOutages()...),
+		Possible.Of("brokers", c.pastOutages()...),
 	}
 }
 

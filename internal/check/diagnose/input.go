@@ -193,7 +193,11 @@ func (g groupFacts) unfinishedRebalance() Cause {
 // emptyInput reports a group that has had nothing to read.
 func (g groupFacts) emptyInput(w Wait) Cause {
 	written, empty := g.Broker.Meta.Load().ApplicationTopics(g.Scope)
-	empty = slices.DeleteFunc(empty, func(topic string) bool { return !g.topics[topic] })
+	truncated := g.latestByTopic(journal.RecordsTruncated) // their logs can be empty again
+	empty = slices.DeleteFunc(empty, func(topic string) bool {
+		_, hadRecords := truncated[topic]
+		return !g.topics[topic] || hadRecords
+	})
 	if len(empty) == 0 || len(empty) < len(g.topics) {
 		return Cause{}
 	}

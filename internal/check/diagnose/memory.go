@@ -3,6 +3,7 @@ package diagnose
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -13,9 +14,9 @@ func (c Cluster) memoryFindings() (all []Finding) {
 	for _, text := range c.fullMemory() {
 		all = append(all, Finding{Kind: MemoryFull, Message: text})
 	}
-	discarded := c.Broker.Journal.DiscardedRecords()
+	discarded := c.latestByTopic(journal.RecordsNotStored)
 	for _, topic := range sorted.Keys(discarded) {
-		all = append(all, Finding{Kind: MemoryFull, Topic: topic, Message: discardedText(topic, discarded[topic])})
+		all = append(all, Finding{Kind: MemoryFull, Topic: topic, Message: discardedText(topic, discarded[topic].Count)})
 	}
 	return all
 }

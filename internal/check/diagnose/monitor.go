@@ -44,7 +44,7 @@ type Finding struct{ Kind, Message, Group, Topic, ClientID string }
 type Monitor struct {
 	mu      sync.Mutex
 	next    int64 // the first unread event
-	batches map[string]journal.RejectedBatches
+	batches map[string]journal.Discard
 	past    []Finding // oldest first
 }
 
@@ -124,13 +124,14 @@ func (c Cluster) eventFinding(e groups.Event) Finding {
 }
 
 func (m *Monitor) readBatches(c Cluster) {
-	batches := c.Broker.Journal.RejectedBatches()
+	batches := c.latestByTopic(journal.BatchRejected)
 	for _, name := range sorted.Keys(batches) {
 		r, topic := batches[name], c.Broker.Meta.Load().Topic(name)
-		if r == m.batches[name] || topic == nil || !c.isVisible(name) || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
+		isKnown := r.Count == m.batches[name].Count && r.At.Equal(m.batches[name].At)
+		if isKnown || topic == nil || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
 			continue
 		}
-		f := Finding{Kind: RejectedRequest, Topic: name, ClientID: r.Client}
+		f := Finding{Kind: RejectedRequest, Topic: name, ClientID: r.Client.Name}
 		why := r.Reason
 		if r.Code == wire.MessageTooLarge {
 			f.Kind = RecordTooLarge
@@ -139,7 +140,7 @@ func (m *Monitor) readBatches(c Cluster) {
 				why += " or the broker's message.max.bytes"
 			}
 		}
-		f.Message = strings.TrimSuffix(fmt.Sprintf("topic %q rejected a batch from client %q with %s: %s", name, r.Client, r.Code, why), ": ")
+		f.Message = strings.TrimSuffix(fmt.Sprintf("topic %q rejected a batch from client %q with %s: %s", name, r.Client.Name, r.Code, why), ": ")
 		m.remember(f)
 	}
 	m.batches = batches

@@ -19,7 +19,7 @@ func (c Cluster) missingRecords(topic string, inputs map[string]bool) []Cause {
 	if n == 0 {
 		return append(all, Background.Of("", "no client has sent a Produce; "+c.Broker.Journal.Senders(c.Scope)))
 	}
-	if n := c.Broker.Journal.DiscardedRecords()[topic]; n > 0 {
+	if n := c.latestByTopic(journal.RecordsNotStored)[topic].Count; n > 0 {
 		all = append(all, Certain.Of("", discardedText(topic, n)))
 	}
 	arrived := fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, journal.ClientsOf(recent))

@@ -58,12 +58,16 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	}
 	all := []Cause{hints, Certain.Of("scripted members", c.StoppedMembers...)}
 	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
+	var events []groups.Event
+	canInspectBroker, isAboutRecords := !c.Closed && !c.Real, w.Mismatch || w.For == Records
+	if canInspectBroker && (w.For != ProcessesOnly || isAboutRecords) {
+		events = c.Broker.Journal.HistoryVisibleTo(c.Scope)
+	}
 	switch {
 	case c.Closed: // the broker can no longer be inspected
 	case w.For == ProcessesOnly:
 		state = c.state(w, nil)
 	case !c.Real:
-		events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
 		all = slices.Concat(all, []Cause{registry}, c.brokerCauses(w, events))
 		state = c.state(w, events)
 	case w.AcceptsOnly:
@@ -71,13 +75,16 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	default:
 		all = append(all, registry)
 	}
-	canInspectBroker := !c.Closed && !c.Real
-	isAboutRecords := w.Mismatch || w.For == Records
-	// A search causes such events itself, and has its own rules to explain a failure.
-	if isAboutRecords && canInspectBroker && !c.Searching {
-		all = append(all, c.earlierEvents(w)...)
-	}
 	ends := Ends(c.Processes)
+	// A search causes such events itself, and has its own rules to explain a failure.
+	if canInspectBroker && !c.Searching {
+		if isAboutRecords {
+			all = append(all, c.earlierEvents(w)...)
+		}
+		if isAboutRecords || w.For == Commits || (w.For == General && w.Unfinished) {
+			all = append(all, c.discards(w, events, AnyCertain(ends) || AnyCertain(all...))...)
+		}
+	}
 	if w.VirtualTimeout {
 		isExplained := AnyCertain(ends) || AnyCertain(all...) || state.HasPersistentError()
 		all = append(all, virtualTimeout(isExplained))

@@ -14,6 +14,7 @@ import (
 type causes struct {
 	change  offsetChange // zero once a consumer has committed again
 	lastEnd periodEnd
+	commit  epochCommit // see NoteCommitEpoch
 
 	resent, missed Finding // the latest of each; Text is "" if there is none
 }
@@ -36,6 +37,32 @@ func (c offsetChange) String() string {
 		what = fmt.Sprintf("was set to %d from outside the group", c.to)
 	}
 	return fmt.Sprintf("the committed offset %d %s", c.from, what)
+}
+
+// epochCommit is a committed offset with its leader epoch.
+type epochCommit struct {
+	offset int64
+	epoch  int32
+}
+
+// NoteCommitEpoch records a commit whose leader epoch is not the partition's latest.
+func (g *Group) NoteCommitEpoch(tp TopicPartition, offset int64, epoch int32) {
+	if a := g.accounts[tp]; a != nil {
+		a.p.mu.Lock()
+		defer a.p.mu.Unlock()
+		a.causes.commit = epochCommit{offset, epoch}
+	}
+}
+
+// followsOldEpoch reports whether the leader epoch of the committed offset explains a start below it. A
+// client that finds the end of that epoch before the offset assumes a truncation (KIP-320).
+func (a *account) followsOldEpoch(start int64, log Log) bool {
+	wasTruncated := a.lost.contains(a.committed - 1) // the client is then right
+	if start >= a.committed || a.causes.commit.offset != a.committed || wasTruncated {
+		return false
+	}
+	end := log.EpochEnd(a.causes.commit.epoch)
+	return start <= end && end < a.committed
 }
 
 // periodEnd is how the latest period has ended.
@@ -135,6 +162,10 @@ func (a *account) explainPosition(r *reader, offset int64, log Log) {
 		c.resent = finding(c.change.at, "%s, so %s was read again from offset %d", c.change, a.label(), offset)
 	case followsChange && a.committed >= 0 && hasRecords(Span{max(c.change.from, sent), offset}):
 		c.missed = finding(c.change.at, "%s, so %s was read only from offset %d", c.change, a.label(), offset)
+	case isStart && a.followsOldEpoch(offset, log) && hasRecords(Span{offset, a.committed}):
+		c.resent = finding(log.Now(), "%s was read again from offset %d, because the commit of offset %d has leader epoch %d, which ends "+
+			"at offset %d; a client takes that for a truncation, so commit the leader epoch of the record, or -1",
+			a.label(), offset, a.committed, c.commit.epoch, log.EpochEnd(c.commit.epoch))
 	case followsCommit && hasRecords(again):
 		c.resent = finding(log.Now(), "%s was read again from offset %d, because %s before it committed %s",
 			a.label(), offset, c.lastEnd, spans{again})
