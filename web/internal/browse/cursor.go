@@ -1,20 +1,17 @@
 package browse
 
 import (
-	"encoding/base64"
-	"encoding/binary"
+	"cmp"
 	"errors"
 	"hash/crc32"
 	"math"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/cursor"
 )
 
 // Position is the next offset to read in a partition.
-type Position struct {
-	Partition int32
-	Offset    int64
-}
+type Position cursor.Position
 
 // Cursor is a place in a topic.
 type Cursor struct {
@@ -35,11 +32,11 @@ func fingerprint(epoch Epoch, topic fakekafka.TopicInfo) uint64 {
 
 // Encode returns the cursor as text for a URL.
 func (c Cursor) Encode(epoch Epoch, topic fakekafka.TopicInfo) string {
-	b := binary.AppendUvarint(binary.AppendUvarint(nil, fingerprint(epoch, topic)), uint64(c.Partitions))
+	encoded := cursor.Cursor{Topic: fingerprint(epoch, topic), Partitions: c.Partitions}
 	for _, p := range c.Positions {
-		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(p.Partition)), uint64(p.Offset))
+		encoded.Positions = append(encoded.Positions, cursor.Position(p))
 	}
-	return base64.RawURLEncoding.EncodeToString(b)
+	return encoded.String()
 }
 
 var errCursor = errors.New(`invalid cursor; pass the "next" or "resume" value of the previous page`)
@@ -52,34 +49,24 @@ var ErrOtherEpoch = errors.New("the broker was reset or restarted after it retur
 
 // ParseCursor decodes a cursor of a topic.
 func ParseCursor(text string, epoch Epoch, topic fakekafka.TopicInfo) (Cursor, error) {
-	b, err := base64.RawURLEncoding.DecodeString(text)
-	var numbers []uint64
-	for err == nil && len(b) > 0 {
-		number, n := binary.Uvarint(b)
-		if n <= 0 || number > math.MaxInt64 {
-			return Cursor{}, errCursor
-		}
-		numbers, b = append(numbers, number), b[n:]
-	}
-	partitions := uint64(len(topic.Partitions))
+	decoded, ok := cursor.Parse(text)
 	switch {
-	case err != nil || len(numbers) < 4 || len(numbers)%2 != 0:
+	case !ok:
 		return Cursor{}, errCursor
-	case numbers[0]>>32 != fingerprint(epoch, topic)>>32:
+	case decoded.Topic>>32 != fingerprint(epoch, topic)>>32:
 		return Cursor{}, ErrOtherEpoch
-	case numbers[0] != fingerprint(epoch, topic):
+	case decoded.Topic != fingerprint(epoch, topic):
 		return Cursor{}, ErrOtherTopic
-	case numbers[1] > partitions:
+	case decoded.Partitions > len(topic.Partitions):
 		return Cursor{}, errCursor
 	}
-	c := Cursor{Partitions: int(numbers[1])}
-	seen := make([]bool, partitions)
-	for numbers = numbers[2:]; len(numbers) > 0; numbers = numbers[2:] {
-		p := numbers[0]
-		if p >= partitions || seen[p] || c.Partitions > 0 && p >= uint64(c.Partitions) {
+	c := Cursor{Partitions: decoded.Partitions}
+	seen := make([]bool, cmp.Or(c.Partitions, len(topic.Partitions)))
+	for _, p := range decoded.Positions {
+		if int(p.Partition) >= len(seen) || seen[p.Partition] {
 			return Cursor{}, errCursor
 		}
-		c.Positions, seen[p] = append(c.Positions, Position{int32(p), int64(numbers[1])}), true
+		c.Positions, seen[p.Partition] = append(c.Positions, Position(p)), true
 	}
 	return c, nil
 }

@@ -17,8 +17,8 @@ import (
 )
 
 const consumeIntro = `fakekafka consume prints the records of a topic of a running fakekafka, and
-stops at its end. It joins no group and commits nothing. Records of the schema
-registry's serializers are printed as JSON.
+stops at the end that it found at its start. It joins no group and commits
+nothing. Records of the schema registry's serializers are printed as JSON.
 
 Usage:
   fakekafka consume [flags] TOPIC
@@ -167,7 +167,18 @@ type reading struct {
 	printer *printer
 	cursor  string // empty before the first page
 	printed int64
+
+	snapshot     *snapshot // nil with -follow, and if one page has all records
+	warnedOfLoss bool
 }
+
+// page is a response with records.
+type page struct {
+	Records      []record
+	Next, Resume string
+}
+
+var errOtherRelease = errors.New("the running fakekafka is from another release than this command; restart it")
 
 func (r *reading) remaining() int64 {
 	if r.count == 0 {
@@ -257,24 +268,41 @@ func (r *reading) printPage(ctx context.Context, endpoint string, q url.Values) 
 	if r.readable {
 		q.Set("decoded", "readable")
 	}
-	var page struct {
-		Records      []record
-		Next, Resume string
-	}
-	if err := r.client.call(ctx, http.MethodGet, topicPath(r.topic)+"/"+endpoint+"?"+q.Encode(), nil, &page); err != nil {
+	var p page
+	if err := r.client.call(ctx, http.MethodGet, topicPath(r.topic)+"/"+endpoint+"?"+q.Encode(), nil, &p); err != nil {
 		return false, err
 	}
-	if page.Resume == "" {
-		return false, errors.New("the running fakekafka is older than this command; restart it")
+	if p.Resume == "" {
+		return false, errOtherRelease
 	}
+	needsLimit := !r.follow && (p.Next != "" || r.snapshot != nil)
+	needsSubjects := r.format.json && len(p.Records) > 0 // a producer may have registered one meanwhile
 	var info topicInfo
-	if r.format.json && len(page.Records) > 0 { // a producer may have registered a subject meanwhile
+	if needsLimit || needsSubjects {
 		if info, err = r.client.describe(ctx, r.topic); err != nil {
 			return false, err
 		}
 	}
-	r.cursor, r.printed = page.Resume, r.printed+int64(len(page.Records))
-	return page.Next != "", r.printer.print(page.Records, info.Subjects)
+	if needsLimit {
+		if err := r.limit(&p, info); err != nil {
+			return false, err
+		}
+	}
+	r.cursor, r.printed = p.Resume, r.printed+int64(len(p.Records))
+	return p.Next != "", r.printer.print(p.Records, info.Subjects)
+}
+
+// limit applies the snapshot to a page. It takes the snapshot after the first page, so that the end
+// cannot precede a start such as "-from -3". Nothing has been printed by then.
+func (r *reading) limit(p *page, now topicInfo) error {
+	if r.snapshot == nil {
+		r.snapshot = newSnapshot(now, r.committed)
+	}
+	if loss := r.snapshot.loss(p, now); loss != "" && !r.warnedOfLoss {
+		r.warnedOfLoss = true
+		r.env.note("warning: the output is incomplete, because %s while consume was reading", loss)
+	}
+	return r.snapshot.advance(p)
 }
 
 // explainEnd says why the output may be shorter than the user expects.

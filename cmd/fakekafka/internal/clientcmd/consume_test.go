@@ -1,14 +1,20 @@
 package clientcmd
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/text/cursor"
+	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // output returns the standard output of a command that must succeed.
@@ -75,4 +81,112 @@ func TestSearchPrintsEscapedJSONUnchanged(t *testing.T) {
 	_, _, err := f.run(t, value+"other", "produce t")
 	require.NoError(t, err)
 	require.Equal(t, value, f.output(t, "consume t -search Zoë"))
+}
+
+// interrupter is a standard output that calls a function before it accepts each page.
+type interrupter struct {
+	bytes.Buffer
+	before func(page int)
+	pages  int
+}
+
+func (w *interrupter) Write(b []byte) (int, error) {
+	w.pages++
+	w.before(w.pages)
+	return w.Buffer.Write(b)
+}
+
+// consumeDuring returns the values and the notes of a consume that must succeed.
+func (f fixture) consumeDuring(t *testing.T, line string, before func(page int)) (values []string, notes string) {
+	t.Helper()
+	out, stderr, c := &interrupter{before: before}, new(strings.Builder), Lookup("consume")
+	require.NoError(t, c.Parse(strings.Fields(line)))
+	require.NoError(t, c.Run(t.Context(), Env{nil, out, stderr, func(string) string { return "" }, f.addr}))
+	return strings.Fields(out.String()), stderr.String()
+}
+
+// numbered returns n records whose values are a prefix and a number, and those values.
+func numbered(prefix string, n int) (records []fakekafka.Record, values []string) {
+	for i := range n {
+		values = append(values, fmt.Sprint(prefix, i))
+		records = append(records, fakekafka.KV(values[i], values[i]).On(0))
+	}
+	return records, values
+}
+
+func TestConsumeStopsAtTheEndThatItFound(t *testing.T) {
+	t.Parallel()
+	const stored = 2*pageSize + 500
+	records, values := numbered("v", stored)
+	later, _ := numbered("v-later", 2*pageSize)
+	for flags, want := range map[string][]string{
+		"":             append(values[:stored:stored], "v-committed", "v-aborted"),
+		"-committed":   append(values[:stored:stored], "v-committed"),
+		"-search v-":   {"v-committed", "v-aborted"},
+		"-partition 0": values,
+		"-partition 2": {},
+		"-count 9999":  append(values[:stored:stored], "v-committed", "v-aborted"),
+		"-count 1500":  values[:1500],
+		"-from 1000":   values[1000:],
+		"-from -1200":  append(values[stored-1200:stored:stored], "v-committed", "v-aborted"),
+	} {
+		// Partition 1 ends with a marker, and partition 2 is empty, so no record shows their ends.
+		f := start(t, fakekafka.Topic("t", 3))
+		topic, meta := f.Topic("t"), core.Of(f.Cluster).Embedded().Meta
+		require.NoError(t, topic.Produce(records...))
+		for i, value := range []string{"v-committed", "v-aborted"} {
+			record := partitionlog.Record{Value: []byte(value), Timestamp: f.Now().UnixMilli()}
+			require.NoError(t, meta.ProduceInTransaction("t", 1, record, i == 0))
+		}
+		got, notes := f.consumeDuring(t, "t "+flags, func(page int) {
+			require.Less(t, page, 10, "the producer is faster than consume")
+			require.NoError(t, topic.AddPartitions(1))
+			require.NoError(t, topic.Produce(later...))
+			require.NoError(t, topic.Produce(fakekafka.V("v-later").On(2), fakekafka.V("v-later").On(3)))
+		})
+		require.Equal(t, want, got, flags)
+		require.NotContains(t, notes, "warning", flags)
+	}
+}
+
+func TestConsumeReadsPagesOfACompactedTopic(t *testing.T) {
+	t.Parallel()
+	f := start(t, fakekafka.Topic("t", 1, fakekafka.With("cleanup.policy", "compact,delete")))
+	records, values := numbered("v", 3*pageSize)
+	topic := f.Topic("t")
+	require.NoError(t, topic.Produce(records...))
+	require.NoError(t, topic.Produce(records[500:1500]...))
+	require.NoError(t, topic.Compact())
+	require.NoError(t, topic.DeleteRecords(0, 100))
+	got, notes := f.consumeDuring(t, "t", func(int) {})
+	require.Equal(t, slices.Concat(values[100:500], values[1500:], values[500:1500]), got)
+	require.Empty(t, notes)
+}
+
+func TestConsumeWarnsOfRecordsThatWereDeletedMeanwhile(t *testing.T) {
+	t.Parallel()
+	records, values := numbered("v", 3*pageSize)
+	for _, deleted := range []int{pageSize, pageSize + 1, len(records)} {
+		f := start(t, fakekafka.Topic("t", 1))
+		require.NoError(t, f.Topic("t").Produce(records...))
+		got, notes := f.consumeDuring(t, "t", func(int) { require.NoError(t, f.Topic("t").DeleteRecords(0, int64(deleted))) })
+		require.Equal(t, slices.Concat(values[:pageSize], values[deleted:]), got)
+		if deleted == pageSize { // all of those were printed
+			require.Empty(t, notes)
+		} else {
+			require.Contains(t, notes, "the output is incomplete, because records from offset 1000 of t-0 were deleted")
+		}
+	}
+}
+
+func TestSnapshotNoticesTruncation(t *testing.T) {
+	t.Parallel()
+	endingAt := func(end int) (info topicInfo) {
+		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, `{"name":"t","partitions":[{"end_offset":%d}]}`, end), &info))
+		return info
+	}
+	s := newSnapshot(endingAt(9), false)
+	require.NoError(t, s.advance(&page{Resume: cursor.Cursor{Positions: []cursor.Position{{Offset: 5}}}.String()}))
+	require.Empty(t, s.loss(new(page), endingAt(9)))
+	require.Equal(t, "t-0 was truncated", s.loss(new(page), endingAt(8)))
 }
