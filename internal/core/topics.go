@@ -38,6 +38,9 @@ func IsOutOfMemory(err error) bool {
 	return errors.Is(err, memguard.ErrFull) || (ok && rejected.Code == wire.PolicyViolation)
 }
 
+// IsPartialWrite reports whether a write has failed after it may have stored some of its records.
+func IsPartialWrite(err error) bool { return errors.Is(err, metadata.ErrPartialWrite) }
+
 // EmptyTopic deletes all records, whatever the topic's cleanup.policy.
 func (c *Cluster) EmptyTopic(topic string) error {
 	b := c.Embedded()

@@ -375,6 +375,7 @@ paths:
                 properties:
                   produced: {type: integer}
         4XX: {$ref: "#/components/responses/Error"}
+        "500": {$ref: "#/components/responses/Error"}
     delete:
       operationId: emptyTopic
       summary: Delete all records of a topic

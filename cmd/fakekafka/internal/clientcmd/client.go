@@ -52,6 +52,15 @@ func statusOf(err error) int {
 	return 0
 }
 
+// hadNoEffect reports whether a failed request was rejected as a whole, or was never sent.
+func hadNoEffect(err error) bool {
+	if status := statusOf(err); status != 0 {
+		return status < http.StatusInternalServerError
+	}
+	failure, ok := errors.AsType[*net.OpError](err)
+	return ok && failure.Op == "dial"
+}
+
 // call sends a request to a path under /api/v1 and decodes the response.
 func (c *client) call(ctx context.Context, method, path string, body []byte, into any) error {
 	request, err := http.NewRequestWithContext(ctx, method, c.base+"/api/v1/"+path, bytes.NewReader(body))

@@ -134,7 +134,7 @@ func (p *producer) run(ctx context.Context, env Env, c *client, topic string) er
 	err = cmp.Or(s.flush(), err)
 	s.checkRetention()
 	if err != io.EOF {
-		return fmt.Errorf("%w (produced %s to %s before that)", err, textfmt.Count(int(s.produced), "record"), c.place(topic))
+		return fmt.Errorf("%w (%s)", err, s.outcome())
 	}
 	env.note("produced %s to %s", textfmt.Count(int(s.produced), "record"), c.place(topic))
 	return nil

@@ -45,7 +45,28 @@ type sender struct {
 	placesKeys bool              // a record has had a key and no partition
 	oldest     time.Time         // the earliest timestamp that a record has named
 	produced   int64
+	uncertain  span // the records of a failed request, if some of them may be stored
 	err        error
+}
+
+// span is a run of records in the input.
+type span struct{ records, firstLine, lastLine int }
+
+// outcome says which records are stored after a failure.
+func (s *sender) outcome() string {
+	text := fmt.Sprintf("produced %s to %s before that", textfmt.Count(int(s.produced), "record"), s.client.place(s.topic))
+	u := s.uncertain
+	lines := fmt.Sprintf("lines %d to %d", u.firstLine, u.lastLine)
+	if u.firstLine == u.lastLine {
+		lines = fmt.Sprint("line ", u.firstLine)
+	}
+	switch u.records {
+	case 0:
+		return text
+	case 1:
+		return fmt.Sprintf("%s; the next record, on %s, may be stored too", text, lines)
+	}
+	return fmt.Sprintf("%s; any of the next %d records, on %s, may be stored too", text, u.records, lines)
 }
 
 // encoded is a record as the HTTP API takes it.
@@ -192,6 +213,10 @@ func (s *sender) send(batch []encoded) error {
 	if err == nil {
 		s.produced += int64(len(batch))
 		return nil
+	}
+	if !hadNoEffect(err) {
+		s.uncertain = span{len(batch), batch[0].line, batch[len(batch)-1].line}
+		return err
 	}
 	var n int
 	if _, scanErr := fmt.Sscanf(err.Error(), "record %d", &n); scanErr != nil || n < 1 || n > len(batch) {
