@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"unicode"
 )
 
 // convertCSV is a command for Miller. Without -S it copies numbers such as .5, which JSON lacks.
@@ -24,15 +23,14 @@ var csvDialects = []struct {
 	{'|', "CSV with vertical bars", " --ifs pipe"},
 }
 
-// peekText returns the next line if it is neither JSON, a comment nor binary data. It consumes no
-// input, and waits for the end of the line only if that starts no JSON object.
+// peekText returns the next line unless it is JSON. It consumes no input, and waits for the end of
+// the line only if that starts no JSON object.
 func peekText(in *bufio.Reader) ([]byte, error) {
-	if first, _ := in.Peek(1); bytes.ContainsAny(first, "{[/") {
+	if first, _ := in.Peek(1); bytes.ContainsAny(first, "{[") {
 		return nil, nil
 	}
 	line, err := peekLine(in)
-	isBinary := bytes.ContainsFunc(line, func(c rune) bool { return c != '\t' && unicode.IsControl(c) })
-	if err != nil || isBinary || json.Valid(line) || bytes.HasPrefix(line, []byte("# ")) {
+	if err != nil || json.Valid(line) {
 		return nil, err
 	}
 	return line, nil

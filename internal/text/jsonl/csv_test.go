@@ -1,6 +1,9 @@
 package jsonl
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -49,4 +52,25 @@ func TestOtherInputIsNotCalledCSV(t *testing.T) {
 func TestReadErrorInTheFirstLineIsKept(t *testing.T) {
 	_, err := NewReader(iotest.TimeoutReader(strings.NewReader("12")), Options{Format: Format{Shape: Events}}).Next()
 	require.ErrorIs(t, err, iotest.ErrTimeout)
+}
+
+func TestTitlesAndCompressionAreNamed(t *testing.T) {
+	const record, title = `{"value":"a"}`, "text above its JSON; remove the lines before"
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, err := w.Write([]byte(record))
+	require.NoError(t, errors.Join(err, w.Close()))
+	for text, want := range map[string]string{
+		"Orders of March\n" + record:                title,
+		"Orders, March\r\n\r\nBy: Ada\r\n" + record: title,
+		"# Orders\n[\n" + record + "\n]":            title,
+		"// Orders\n{\n\"value\": 1\n}":             title,
+		compressed.String():                         "compressed with gzip",
+		"PK\x03\x04,\x00":                           "compressed with zip",
+		"Obj\x01\x04\x14avro.codec":                 "binary data",
+	} {
+		_, err := NewReader(strings.NewReader(text), Options{}).Next()
+		require.ErrorContains(t, err, want)
+		require.NotContains(t, err.Error(), "CSV")
+	}
 }

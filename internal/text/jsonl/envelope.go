@@ -28,6 +28,8 @@ const (
 	hasValueSchema
 	hasKeySchemaID
 	hasValueSchemaID
+	hasTimestampType
+	hasBroker
 	firstOtherField
 
 	// rpkFields are in every record that rpk prints.
@@ -49,11 +51,12 @@ var envelopeFields = func() map[string]envelopeField {
 		"headers": hasHeaders, "timestamp": hasTimestamp, "ts": hasTimestamp, "partition": hasPartition,
 		"offset": hasOffset, "topic": hasTopic, "key_schema": hasKeySchema, "value_schema": hasValueSchema,
 		"key_schema_id": hasKeySchemaID, "value_schema_id": hasValueSchemaID,
+		"tstype": hasTimestampType, "broker": hasBroker,
 	} {
 		fields[name] = envelopeField{name, bit}
 	}
 	for i, name := range []string{
-		"tstype", "broker", "key_error", "payload_error", // kcat
+		"key_error", "payload_error", // kcat
 		"value_size",                                                             // rpk
 		"key_decoded", "value_decoded", "key_decode_error", "value_decode_error", // the HTTP API
 		"key_decode_warning", "value_decode_warning",

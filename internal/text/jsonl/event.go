@@ -33,14 +33,32 @@ func (r *Reader) detect(fields []field) (Shape, error) {
 		r.warn(warnShape, `the object has no "value", so each object is loaded whole as a value, with a null key; %s confirms that, and %s takes the key from a field`,
 			r.setting("events"), r.setting("key:FIELD"))
 		return Events, nil
-	case value != nil && given&^(hasValue|hasTimestamp|hasTopic) == 0 && likeEventField(*value):
-		r.warn(warnShape, "the object could be an envelope or an event, and only its %q is loaded; %s confirms that, and %s loads each object whole",
+	case value != nil && couldBeEvent(given, *value):
+		r.warn(warnShape, "the object could be an envelope or an event, and only its %q is loaded as the value; %s confirms that, and %s loads each object whole",
 			value.name, r.setting("envelopes"), r.setting("events"))
 	case given == rpkFields: // a delivery report has the same fields
 		r.warn(warnShape, "the object has no key and no value, so it is loaded as a null record; %s confirms that, and %s loads each object whole",
 			r.setting("envelopes"), r.setting("events"))
 	}
 	return Envelopes, nil
+}
+
+// couldBeEvent reports whether an object with only the fields of an envelope could well be an event.
+// An envelope discards the offset, the broker and the type of the timestamp, so these count as an
+// event's data unless they appear as in an export.
+func couldBeEvent(given fieldSet, value field) bool {
+	const kcatFields = hasBroker | hasTimestampType
+	switch {
+	case given&kcatFields != 0 && value.name != "payload":
+		return true
+	case given&^(hasValue|rpkFields|kcatFields) != 0: // it has a key, headers or a schema
+		return false
+	case given&(hasOffset|hasPartition) == hasOffset: // every export has both
+		return true
+	case given&(hasOffset|hasPartition) == hasPartition && given&kcatFields == 0: // it places the record
+		return false
+	}
+	return likeEventField(value)
 }
 
 // likeEventField reports whether an envelope's value could well be a field of an event: a

@@ -134,6 +134,11 @@ func TestWarningsNameTheDecidingWord(t *testing.T) {
 	for _, c := range []struct{ line, want, word, before, after string }{
 		{`{"id": "o-1", "timestamp": 5}`, `no "value"`, "events", `{"id":"o-1","timestamp":5}`, `{"id":"o-1","timestamp":5}`},
 		{`{"ts":5,"value":21.5}`, "an envelope or an event", "events", "21.5", `{"ts":5,"value":21.5}`},
+		{`{"ts":5,"broker":"north","value":1}`, "an envelope or an event", "events", "1", `{"ts":5,"broker":"north","value":1}`},
+		{`{"key":"k","tstype":"local","value":"on"}`, "an envelope or an event", "envelopes", "on", "on"},
+		{`{"offset":3,"value":"on"}`, "an envelope or an event", "events", "on", `{"offset":3,"value":"on"}`},
+		{`{"partition":0,"offset":3,"value":1}`, "an envelope or an event", "envelopes", "1", "1"},
+		{`{"broker":"north","payload":"on"}`, "an envelope or an event", "envelopes", "on", "on"},
 		{`{"topic":"a","payload":"on"}`, "an envelope or an event", "envelopes", "on", "on"},
 		{`{"topic":"a","partition":0,"offset":7,"timestamp":1760000000000}`, "no key and no value", "envelopes", "", ""},
 		{`{"value":"a","timestamp":1760000000}`, "looks like seconds", "seconds", "a", "a"},
@@ -153,6 +158,19 @@ func TestWarningsNameTheDecidingWord(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, c.after, string(records[1].Value))
 		require.Empty(t, warnings, c.line)
+	}
+}
+
+func TestEnvelopesGetNoWarning(t *testing.T) {
+	for _, line := range []string{
+		`{"topic":"t","partition":0,"offset":3,"tstype":"create","ts":1760000000000,"broker":1,"key":null,"payload":"1"}`,
+		`{"topic":"t","value":"1","timestamp":1760000000000,"partition":0,"offset":3}`,
+		`{"key":"k","offset":3,"value":1}`, `{"partition":1,"value":1}`, `{"value":"1"}`,
+	} {
+		records, warnings, err := readAll(t, line, "")
+		require.NoError(t, err)
+		require.Empty(t, warnings, line)
+		require.Equal(t, "1", string(records[0].Value))
 	}
 }
 

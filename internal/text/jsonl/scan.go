@@ -73,11 +73,23 @@ func (s *scanner) next() ([]byte, error) {
 // checkFirstLine returns an error that names the format of input other than JSON, if it is known.
 func (s *scanner) checkFirstLine() error {
 	line, err := peekText(s.in)
-	if err != nil {
+	if err != nil || len(line) == 0 {
 		return err
+	}
+	if name := compression(line); name != "" {
+		return fmt.Errorf("the input is compressed with %s; decompress it first", name)
+	}
+	if isBinary(line) {
+		return errors.New("the input is binary data, not JSON in UTF-8 or in UTF-16 with a byte order mark")
+	}
+	if isComment := bytes.HasPrefix(line, []byte("# ")) || line[0] == '/'; isComment {
+		return checkNoTitle(buffered(s.in))
 	}
 	if separator := separatorBeforeJSON(line); separator != "" {
 		return fmt.Errorf("the line has a key and the separator %q before its JSON value; %s", separator, s.keyedAdvice(separator))
+	}
+	if err := checkNoTitle(buffered(s.in)); err != nil {
+		return err
 	}
 	s.separator = separatorInText(line)
 	if err := checkNotCSV(line); err != nil {
