@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
@@ -80,7 +81,7 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 func New(opts ...Option) (*Cluster, error) {
 	o, err := core.Collect(opts)
 	if err != nil {
-		return nil, err
+		return nil, malformed.Mark(err)
 	}
 	return start(o, nil)
 }

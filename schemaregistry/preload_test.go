@@ -87,3 +87,39 @@ func TestLoadFilesErrors(t *testing.T) {
 	text := faketb.Run(t, func(tb testing.TB) { _ = schemaregistry.Start(tb, fk.Start(t)).LoadFiles("missing.avsc") })
 	require.Contains(t, text, "missing.avsc")
 }
+
+func TestReferenceToItsOwnFileGetsAdviceThatWorks(t *testing.T) {
+	t.Parallel()
+	load := func(file string) (*schemaregistry.Registry, error) {
+		k, err := fk.New()
+		require.NoError(t, err)
+		t.Cleanup(k.Close)
+		registry, err := schemaregistry.New(k)
+		require.NoError(t, err)
+		text := `{"properties":{"size":{"$ref":"` + file + `#/definitions/Count"}},"definitions":{"Count":{"type":"integer"}}}`
+		return registry, registry.LoadFiles(writeFiles(t, map[string]string{"schemas/spans.json": text}))
+	}
+	for _, file := range []string{
+		"spans.json", "./spans.json", "../schemas/spans.json", "schemas/spans.json",
+		"file://spans.json", "file:spans.json", "https://schemas.invalid/spans.json",
+	} {
+		_, err := load(file)
+		require.ErrorContains(t, err, `start the $ref with "#"`, file)
+	}
+	registry, err := load("")
+	require.NoError(t, err)
+	_, err = registry.Encode("spans-value", `{"size":3}`)
+	require.NoError(t, err)
+	_, err = registry.Encode("spans-value", `{"size":"large"}`)
+	require.Error(t, err)
+}
+
+func TestLoadFilesFindsAReferenceByItsID(t *testing.T) {
+	t.Parallel()
+	_, registry, a := start(t)
+	require.NoError(t, registry.LoadFiles(writeFiles(t, map[string]string{
+		"receipts.json": `{"properties":{"total":{"$ref":"urn:shop:money"}}}`,
+		"money.json":    `{"$id":"urn:shop:money","type":"integer"}`,
+	})))
+	a.ok("GET /subjects/receipts-value/versions/1", "", `{"references":[{"name":"urn:shop:money","subject":"urn:shop:money","version":1}]}`)
+}

@@ -22,6 +22,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/avro"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsonschema"
@@ -94,8 +95,9 @@ func (noTest) Helper() {}
 func (r *Registry) start(opts []Option) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.options, err = collect(opts); err != nil {
-		return err
+	r.options, err = collect(opts)
+	if err != nil {
+		return malformed.Mark(err)
 	}
 	r.options.store.Memory = r.host.MemoryGuard().Capacity()
 	if r.store, err = store.Open(r.host.RegistryLog(), languages, r.options.store); err != nil {

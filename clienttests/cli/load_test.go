@@ -46,7 +46,7 @@ func TestLoadErrors(t *testing.T) {
 	fails(t, 2, "only some lines", "-load", writeFile(t, "a.jsonl", "{\"value\":1}\n"+`{"value":1,"topic":"b"}`))
 	fails(t, 1, "b.json: line 1, element 2", "-topic", "b", "-load", writeFile(t, "a.jsonl", "\n{\"value\":1}"),
 		"-load", writeFile(t, "b.json", `[{"value":"a"},{"value":"b","partition":1}]`))
-	fails(t, 1, "TOPIC=FILE", "-load", writeFile(t, "my orders.jsonl", `{"value":1}`))
+	fails(t, 2, "TOPIC=FILE", "-load", writeFile(t, "my orders.jsonl", `{"value":1}`))
 }
 
 func TestLoadFormatAndPartitioner(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 func TestInvalidAvroNeedsItsFlag(t *testing.T) {
 	t.Parallel()
 	schema := writeFile(t, "orders.avsc", `{"type":"record","name":"Order","fields":[{"name":"note","type":"string","default":null}]}`)
-	fails(t, 1, "-schema-allow-invalid-avro", "-schema-registry", "0", "-schema", schema)
+	fails(t, 2, "-schema-allow-invalid-avro", "-schema-registry", "0", "-schema", schema)
 	url := start(t, "-schema-registry", "0", "-schema", schema, "-schema-allow-invalid-avro").registryURL()
 	subjects, err := registryClient(t, url).Subjects(limited(t))
 	require.NoError(t, err)

@@ -92,9 +92,9 @@ func TestRegistryMistakes(t *testing.T) {
 	t.Parallel()
 	schema := writeFile(t, "orders.avsc", idSchema)
 	fails(t, 2, "such as 8081", "-schema-registry", "yes")
-	fails(t, 1, "FULL_TRANSITIVE", "-schema-registry", "0", "-schema-compatibility", "some")
-	fails(t, 1, "-schema missing.avsc: ", "-schema-registry", "0", "-schema", "missing.avsc")
-	fails(t, 1, "bad.proto: ", "-schema-registry", "0", "-schema", writeFile(t, "bad.proto", "message {"))
+	fails(t, 2, "FULL_TRANSITIVE", "-schema-registry", "0", "-schema-compatibility", "some")
+	fails(t, 2, "-schema missing.avsc: ", "-schema-registry", "0", "-schema", "missing.avsc")
+	fails(t, 2, "bad.proto: ", "-schema-registry", "0", "-schema", writeFile(t, "bad.proto", "message {"))
 	fails(t, 1, "orders.jsonl: line 2: the value cannot be encoded", "-schema-registry", "0", "-schema", schema,
 		"-load", writeFile(t, "orders.jsonl", `{"value":{"id":1}}`+"\n"+`{"value":{"id":"x"}}`))
 }

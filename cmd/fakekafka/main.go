@@ -45,6 +45,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	f := new(cmdline.Flags)
 	subcommand, err := parse(f, args)
 	out := console.Output{Stdout: stdout, Stderr: stderr, Log: console.New(stderr, f.Log.Level, f.Log.JSON), JSON: f.Log.JSON}
+	out.Secret = f.StraySecret()
 	defer out.Log.Close()
 	code := console.ExitUsage
 	switch {
@@ -100,7 +101,10 @@ func parse(f *cmdline.Flags, args []string) (action, error) {
 			return 0, client.Run(ctx, clientcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
 		}, client.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
 	}
-	return nil, cmp.Or(f.CheckSecrets(), unknownCommand(rest))
+	if f.StraySecret() != "" {
+		err = fmt.Errorf("the argument after -%s is not a flag; repeat the flag for each value, and quote a value that has spaces", f.Given[len(f.Given)-1].Name)
+	}
+	return nil, cmp.Or(f.CheckSecrets(), err, unknownCommand(rest))
 }
 
 // unknownCommand returns the error for arguments that start with neither a flag nor a subcommand.

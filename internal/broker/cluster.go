@@ -3,6 +3,7 @@ package broker
 import (
 	"cmp"
 	"errors"
+	"io/fs"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // Cluster is a running set of brokers. It wires the components together; none of them refers to it.
@@ -45,11 +47,15 @@ type Cluster struct {
 
 	Authorizer *authz.Authorizer // nil if every request is allowed
 
+	RestoredTopics []string // those that the data directory had at the start
+
 	options  Options
 	skipper  *coordinator.Skipper
 	restarts *coordinator.FastRestart // nil without Options.FastRestart
 	handlers *handlerTable
 	storage  *persist.Manager // nil without a data directory
+
+	initialTopics []*metadata.TopicPlan // from build until New creates them
 
 	writes, settledWrites atomic.Uint64 // see CatchUp
 }
@@ -68,6 +74,10 @@ func New(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, errors.Join(err, c.storage.Close())
 	}
+	if len(c.initialTopics) > 0 { // only now, because a start that fails must not store topics
+		c.Meta.CreateTopics(c.initialTopics)
+		c.initialTopics = nil
+	}
 	c.Meta.Open(c.Servers.Describe()) // the ports are known only now
 	if c.storage != nil {
 		c.Meta.LimitRestored() // only now, because a start that fails must not delete records
@@ -83,20 +93,22 @@ func New(o Options) (*Cluster, error) {
 	return c, nil
 }
 
-// build creates the components, from the bottom up, and the initial topics. It starts nothing.
+// build creates the components, from the bottom up, and plans the initial topics. It starts nothing.
 func build(o Options) (_ *Cluster, err error) {
 	if err := o.complete(); err != nil {
-		return nil, err
+		return nil, malformed.Mark(err)
 	}
 	c := &Cluster{options: o, handlers: cmp.Or(o.handlers, handlers())}
 	brokers := o.brokers()
 	configs, err := o.configs(brokers, c.listenersOf)
 	if err != nil {
-		return nil, err
+		return nil, malformed.Mark(err)
 	}
 	realm, err := c.newRealm()
-	if err != nil {
+	if _, isFileError := errors.AsType[*fs.PathError](err); isFileError {
 		return nil, err
+	} else if err != nil {
+		return nil, malformed.Mark(err)
 	}
 	o.warnUnused(realm)
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, Audience: o.Audience, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
@@ -124,7 +136,7 @@ func build(o Options) (_ *Cluster, err error) {
 	})
 	c.Security = security.New(e, c.Servers)
 	if c.Authorizer, err = authz.New(e, c.Meta, c.Journal, o.Config, o.ACLs); err != nil {
-		return nil, err
+		return nil, malformed.Mark(err)
 	}
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(

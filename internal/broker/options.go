@@ -25,6 +25,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
 // Options configures a cluster. The zero value is one broker on a free loopback port.
@@ -185,13 +186,13 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 		case noEffect && config.IsTuning(name):
 			tuning = append(tuning, name)
 		case noEffect:
-			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", catalog.Redact(name, o.Config[name]))
+			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
 		case realm.Unused(name) && len(realm.PrefixedForms(name)) > 0:
 			text := "as in Kafka, this config has no effect on a SASL_SSL listener without its prefix; set " + strings.Join(realm.PrefixedForms(name), " and ")
 			o.Logger.WarnContext(harmless.UnusedSetting.About(name), text, "config", name)
 		case realm.Unused(name):
 			o.Logger.WarnContext(harmless.UnusedSetting.About(name), "this Kafka config has no effect on this cluster's listeners",
-				"config", name, "value", catalog.Redact(name, o.Config[name]))
+				"config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
 		}
 	}
 	for _, user := range o.Security.Replaced {

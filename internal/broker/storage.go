@@ -3,11 +3,15 @@ package broker
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // openStorage opens the data directory, if there is one.
@@ -20,8 +24,8 @@ func (c *Cluster) openStorage() (err error) {
 	return err
 }
 
-// populate restores the stored state and creates the initial topics that are missing.
-func (c *Cluster) populate() error {
+// populate restores the stored state and plans the initial topics that are missing.
+func (c *Cluster) populate() (err error) {
 	specs := c.options.Topics
 	if c.storage != nil {
 		deps := persist.Deps{Meta: c.Meta, Security: c.Security, Quotas: c.Quotas, Groups: c.Groups, Txns: c.Txns}
@@ -35,9 +39,13 @@ func (c *Cluster) populate() error {
 		if err := c.Shares.Restore(); err != nil {
 			return err
 		}
-		specs = c.storage.MissingTopics(specs)
+		c.RestoredTopics, specs = slices.Clone(c.Meta.Load().TopicNames()), c.storage.MissingTopics(specs)
 	}
-	return c.Meta.CreateFromSpecs(specs)
+	c.initialTopics, err = c.Meta.PlanSpecs(specs)
+	if rejected, ok := errors.AsType[*protocol.APIError](err); ok && rejected.Code == wire.PolicyViolation {
+		return err // the topic is valid, but does not fit in memory
+	}
+	return malformed.Mark(err)
 }
 
 // durable adds the storage stage to a handler. Without a data directory it adds nothing.

@@ -65,6 +65,12 @@ func (c *Cluster) StopRegistry() {
 	}
 }
 
+// StopServing stops the registry and disconnects all clients for good. The handles still work.
+func (c *Cluster) StopServing() {
+	c.StopRegistry()
+	c.Embedded().Servers.Stop("the broker is closing")
+}
+
 // Listen listens on the cluster's network, which may be in memory.
 func (c *Cluster) Listen(addr string) (net.Listener, error) {
 	if c.Options.Memory != nil {

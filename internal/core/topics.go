@@ -38,6 +38,12 @@ func IsOutOfMemory(err error) bool {
 	return errors.Is(err, memguard.ErrFull) || (ok && rejected.Code == wire.PolicyViolation)
 }
 
+// IsInvalidTopicName reports whether the broker has rejected the name of a new topic.
+func IsInvalidTopicName(err error) bool {
+	rejected, ok := errors.AsType[*protocol.APIError](err)
+	return ok && rejected.Code == wire.InvalidTopicException
+}
+
 // IsPartialWrite reports whether a write has failed after it may have stored some of its records.
 func IsPartialWrite(err error) bool { return errors.Is(err, metadata.ErrPartialWrite) }
 

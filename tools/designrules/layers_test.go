@@ -78,7 +78,7 @@ var layers = []layer{
 	{"", "explore schemaregistry servicetest web/..."},
 
 	// The command.
-	{"cmd/fakekafka/internal", "program"},
+	{"cmd/fakekafka/internal", "program subjects"},
 	{"cmd/fakekafka/internal", "console explorer load relay script settings"},
 	{"cmd/fakekafka/internal", "compose server"},
 	{"cmd/fakekafka/internal", "cmdline"},

@@ -190,9 +190,15 @@ type TopicSpec struct {
 
 // CreateFromSpecs creates topics. It runs on the loop, or before the loop starts.
 func (st *Store) CreateFromSpecs(specs []TopicSpec) error {
-	if len(specs) == 0 {
-		return nil
+	plans, err := st.PlanSpecs(specs)
+	if len(plans) > 0 {
+		st.CreateTopics(plans)
 	}
+	return err
+}
+
+// PlanSpecs is PlanTopic for the topics of a test.
+func (st *Store) PlanSpecs(specs []TopicSpec) ([]*TopicPlan, error) {
 	m := st.Load()
 	var plans []*TopicPlan
 	given := make(map[string]bool, len(specs))
@@ -203,21 +209,20 @@ func (st *Store) CreateFromSpecs(specs []TopicSpec) error {
 		}
 		for _, k := range sorted.Keys(s.Configs) {
 			if err := st.Configs.Catalog().CheckTopicSettingName(k); err != nil {
-				return fmt.Errorf("topic %q: %w", s.Name, err)
+				return nil, fmt.Errorf("topic %q: %w", s.Name, err)
 			}
 			value := s.Configs[k]
 			w.Configs = append(w.Configs, config.Setting{Name: k, Value: &value})
 		}
 		if given[s.Name] {
-			return fmt.Errorf("topic %q is given twice", s.Name)
+			return nil, fmt.Errorf("topic %q is given twice", s.Name)
 		}
 		given[s.Name] = true
 		p, err := st.PlanTopic(m, w)
 		if err != nil {
-			return fmt.Errorf("topic %q: %w", s.Name, err)
+			return nil, fmt.Errorf("topic %q: %w", s.Name, err)
 		}
 		plans = append(plans, p)
 	}
-	st.CreateTopics(plans)
-	return nil
+	return plans, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // Store holds the TLS state of a cluster. It is safe for concurrent use.
@@ -176,7 +177,7 @@ func (s *Store) ClientConfig() *tls.Config {
 func (s *Store) ClientCertificate(subject string) (*tls.Certificate, error) {
 	raw, err := encodeSubject(subject)
 	if err != nil {
-		return nil, err
+		return nil, malformed.Mark(err)
 	}
 	return issue(&x509.Certificate{RawSubject: raw, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, s.ca)
 }

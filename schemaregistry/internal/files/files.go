@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
@@ -60,13 +61,13 @@ func Load(args []string, languages map[string]format.Language, register Register
 	for _, arg := range args {
 		more, err := l.parseArgument(arg)
 		if err != nil {
-			return err
+			return malformed.Mark(err)
 		}
 		requests = append(requests, more...)
 	}
 	for i := 0; i < len(l.files); i++ { // resolve may add files
 		if err := l.resolve(l.files[i]); err != nil {
-			return err
+			return malformed.Mark(err)
 		}
 	}
 	for _, r := range requests {
@@ -75,7 +76,7 @@ func Load(args []string, languages map[string]format.Language, register Register
 		}
 		if r.subject != "" && r.subject != r.file.subject { // one file for several subjects
 			if _, err := l.register(r.subject, r.schema); err != nil {
-				return fmt.Errorf("%s: %w", r.path, err)
+				return r.explain(err)
 			}
 		}
 	}
@@ -84,7 +85,9 @@ func Load(args []string, languages map[string]format.Language, register Register
 
 func (l *loader) parseArgument(arg string) (requests []request, err error) {
 	subject, name, named := strings.Cut(arg, "=")
-	if _, err := os.Stat(arg); err == nil || !named {
+	// A subject may be a URL, but an error must not print the part after "?token=" alone.
+	endsInParameter := strings.Contains(subject, "://") && strings.ContainsAny(subject, "?#")
+	if _, err := os.Stat(arg); err == nil || !named || endsInParameter {
 		subject, name = "", arg
 	} else if subject == "" {
 		return nil, fmt.Errorf("%s: the subject is empty", arg)
@@ -134,6 +137,9 @@ func (l *loader) resolve(f *file) error {
 			f.targets = append(f.targets, nil) // registration fails if the file uses its types
 			continue
 		}
+		if f.schema.Type == store.JSON && (target == f || (errors.Is(err, errNoFile) && f.hasNameOf(name))) {
+			err = errOwnFile
+		}
 		if err != nil {
 			return fmt.Errorf("%s: the reference %.200q: %w", f.path, name, err)
 		}
@@ -144,9 +150,21 @@ func (l *loader) resolve(f *file) error {
 
 var errNoFile = errors.New("no file has it; add that file or its directory")
 
+// errOwnFile does not become a rewrite of the $ref, because a serializer must send the same schema.
+var errOwnFile = errors.New(`a registry cannot resolve a schema's own file name; start the $ref with "#" instead, ` +
+	`as in "#/definitions/Name" or "#" alone, or give the other file if it means another`)
+
+// hasNameOf reports whether a path or a URL ends with the name of the file.
+func (f *file) hasNameOf(reference string) bool {
+	return path.Base(strings.TrimPrefix(reference, "file:")) == filepath.Base(f.path)
+}
+
 // find returns the file that a reference names. It never fetches a URL.
 func (l *loader) find(from *file, name string) (*file, error) {
-	found := l.definers[name]
+	var found []*file
+	if from.schema.Type != store.JSON { // there, a file's name takes precedence over its $id
+		found = l.definers[name]
+	}
 	isURL := strings.Contains(name, ":")
 	if from.schema.Type != store.Avro && len(found) == 0 {
 		// An import path starts at a root, which is the file's directory or one above it.
@@ -162,6 +180,9 @@ func (l *loader) find(from *file, name string) (*file, error) {
 			return f == from || !isURL && !strings.HasSuffix(filepath.ToSlash(f.absolute), "/"+name)
 		})
 	}
+	if len(found) == 0 {
+		found = l.definers[name]
+	}
 	switch len(found) {
 	case 0:
 		return nil, errNoFile
@@ -176,7 +197,7 @@ func (l *loader) registerOnce(f *file) error {
 		return nil
 	}
 	if f.visiting {
-		return fmt.Errorf("%s: the file refers to itself through other files, which a registry cannot store", f.path)
+		return malformed.Mark(fmt.Errorf("%s: the file refers to itself through other files, which a registry cannot store", f.path))
 	}
 	f.visiting = true
 	for i, target := range f.targets {
@@ -198,6 +219,9 @@ func (l *loader) registerOnce(f *file) error {
 
 // explain adds the path to a registration error, and the remedy if the error names an absent import.
 func (f *file) explain(err error) error {
+	if e, ok := errors.AsType[*store.Error](err); ok && (e.Code == store.InvalidSchema || e.Code == store.InvalidSubject) {
+		err = malformed.Mark(err)
+	}
 	for i, name := range f.needs {
 		if f.targets[i] == nil && strings.Contains(err.Error(), strconv.Quote(name)) {
 			return fmt.Errorf("%s: %w: %w", f.path, err, errNoFile)

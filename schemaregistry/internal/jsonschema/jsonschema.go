@@ -79,7 +79,10 @@ func names(text string) (needs, defines []string, err error) {
 		}
 	}
 	slices.Sort(needs)
-	return slices.Compact(needs), nil, nil
+	if !strings.HasPrefix(d.base, scheme) { // it has an absolute $id
+		defines = []string{d.base}
+	}
+	return slices.Compact(needs), defines, nil
 }
 
 func (s *schema) Canonical() string { return s.canonical }

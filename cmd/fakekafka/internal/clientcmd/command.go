@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -72,7 +73,7 @@ func Lookup(name string) *Command {
 func (c *Command) Parse(args []string) (err error) {
 	var positional []string
 	for len(args) > 0 {
-		if err := c.Flags.Parse(args); err != nil {
+		if err := console.ParseFlags(c.Flags, args); err != nil {
 			if hint := c.flagHint(err); hint != "" {
 				err = fmt.Errorf("%w; %s", err, hint)
 			}

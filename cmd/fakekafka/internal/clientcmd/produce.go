@@ -133,6 +133,9 @@ func (p *producer) run(ctx context.Context, env Env, c *client, topic string) er
 	// The records before an invalid one are sent too, however the input was split into reads.
 	err = cmp.Or(s.flush(), err)
 	s.checkRetention()
+	if usesTopicsSubjects := !p.raw && p.keySchema+p.valueSchema == ""; usesTopicsSubjects && s.produced > 0 {
+		s.checkSubjects()
+	}
 	if err != io.EOF {
 		return fmt.Errorf("%w (%s)", err, s.outcome())
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/subjects"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -245,5 +246,26 @@ func (s *sender) checkRetention() {
 	deletesByAge := limited && strings.Contains(configs["cleanup.policy"], "delete") && configs["message.timestamp.type"] == "CreateTime"
 	if deletesByAge && time.Since(s.oldest).Milliseconds() > ms {
 		s.env.note("warning: some records are older than the topic's retention.ms of %d, so it may soon delete them; a topic with retention.ms=-1 keeps them", ms)
+	}
+}
+
+// checkSubjects warns if a subject nearly matches the topic, so that its records were not encoded.
+func (s *sender) checkSubjects() {
+	var registry, cluster struct{ Subjects, Topics []struct{ Name string } }
+	_ = s.client.call(s.ctx, http.MethodGet, "subjects", nil, &registry) // a warning is not worth a failure
+	if len(registry.Subjects) == 0 {
+		return
+	}
+	_ = s.client.call(s.ctx, http.MethodGet, "topics", nil, &cluster)
+	names := func(items []struct{ Name string }) (all []string) {
+		for _, item := range items {
+			all = append(all, item.Name)
+		}
+		return all
+	}
+	for _, m := range subjects.Mismatches(names(registry.Subjects), names(cluster.Topics)) {
+		if m.Topic == s.topic {
+			s.env.note("warning: %s", m)
+		}
 	}
 }

@@ -80,7 +80,7 @@ func (f *Flags) describe(mode Mode, log *slog.Logger) (server.Config, error) {
 		c.Page.Addr = cmp.Or(c.Page.Addr, FreePort)
 	}
 	spec := &c.Spec
-	err := cmp.Or(f.checkComposeFlags(), f.addTopics(spec), f.cluster.addTo(spec),
+	err := cmp.Or(f.checkComposeFlags(), f.CheckSecrets(), f.addTopics(spec), f.cluster.addTo(spec),
 		f.security.addUsers(spec), f.addACLs(spec), f.security.addTLS(&spec.TLS))
 	if !f.UsesCompose() { // otherwise the flags have only hosts, for describeCompose
 		err = cmp.Or(err, f.listeners.addTo(spec))

@@ -26,6 +26,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
@@ -52,6 +53,7 @@ type Flags struct {
 
 	set      *flag.FlagSet
 	repeated []string // single-valued flags that were given more than once
+	stray    string   // see noteStray
 }
 
 // Given is one use of a flag on the command line.
@@ -101,7 +103,11 @@ func (f *Flags) Parse(args []string, sections ...Section) (rest []string, err er
 	for _, s := range sections {
 		s.VisitAll(f.add)
 	}
-	err = f.set.Parse(args)
+	err = console.ParseFlags(f.set, args)
+	if err != nil && !errors.Is(err, flag.ErrHelp) {
+		err = cmp.Or(f.CheckSecrets(), err)
+	}
+	f.noteStray(args, f.set.Args())
 	return f.set.Args(), err
 }
 

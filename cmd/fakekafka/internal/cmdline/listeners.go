@@ -100,6 +100,9 @@ func parseHTTPAddr(value string) (string, error) {
 	if !strings.Contains(addr, ":") {
 		addr = "127.0.0.1:" + addr
 	}
+	if strings.Contains(addr, "@") {
+		return "", errors.New("the address has a user")
+	}
 	_, port, _ := net.SplitHostPort(addr)
 	_, err := strconv.ParseUint(port, 10, 16)
 	return addr, err

@@ -40,10 +40,6 @@ func (f *Flags) registerSecurity(fs *flag.FlagSet) {
 	fs.Var(&s.tokens, "oauth-token", "require SASL and accept only the given tokens with OAUTHBEARER, `USER:TOKEN`; repeatable")
 }
 
-// CheckSecrets returns an error if a flag for users is incomplete. A stray argument may then be a
-// password, which no message may repeat.
-func (f *Flags) CheckSecrets() error { return f.security.addUsers(new(clusterspec.Spec)) }
-
 func (f *Flags) addACLs(spec *clusterspec.Spec) error {
 	for _, text := range f.security.acls {
 		acls, err := fakekafka.ParseACL(text)

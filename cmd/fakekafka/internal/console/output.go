@@ -3,9 +3,11 @@ package console
 import (
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
 // The exit codes that all subcommands share.
@@ -18,11 +20,15 @@ const (
 type Output struct {
 	Stdout, Stderr io.Writer
 	Log            *Log
-	JSON           bool // the log's format, in which errors and reports must be too
+	JSON           bool   // the log's format, in which errors and reports must be too
+	Secret         string // an argument that errors must not repeat, or ""
 }
 
-// Error prints the lines of an error.
+// Error prints the lines of an error, without the secrets in them.
 func (o Output) Error(lines ...string) {
+	for i, line := range lines {
+		lines[i] = secrets.Hide(o.hideArgument(line))
+	}
 	if o.JSON {
 		o.Log.Error(strings.Join(lines, "\n"))
 		return
@@ -32,4 +38,16 @@ func (o Output) Error(lines ...string) {
 		lines[i] = display.OneLine(line)
 	}
 	fmt.Fprintln(o.Stderr, "fakekafka:", strings.Join(lines, "\n"))
+}
+
+func (o Output) hideArgument(line string) string {
+	if o.Secret == "" {
+		return line
+	}
+	line = strings.ReplaceAll(line, strconv.Quote(o.Secret), secrets.Hidden)
+	// Errors quote an argument unless they take it for a path. Any other secret may be a common word.
+	if strings.ContainsAny(o.Secret, `/\`) {
+		line = strings.ReplaceAll(line, o.Secret, secrets.Hidden)
+	}
+	return line
 }

@@ -145,6 +145,7 @@ func (f *Command) probe(c *explorer.Config, cluster *server.Config) error {
 		return err
 	}
 	_, err = c.Prepare(k, false)
+	server.WarnOfSubjects(k, cluster.Log)
 	return err
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // Options say which files to load.
@@ -39,6 +40,8 @@ type Input struct {
 	partitions      int  // of a new topic
 	partitionsGiven bool // by the setting num.partitions
 	checkedOnly     bool // the records were too large to keep, so Apply reads them again
+
+	loaded map[string]int64 // the records that Apply has produced, by topic
 }
 
 // topicLoad holds one topic's records from all files. They are loaded in one call, so that a
@@ -68,6 +71,7 @@ func (in *Input) Option() fakekafka.Option {
 // unless their load was interrupted.
 func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func() error, log *slog.Logger) error {
 	defer clear(in.topics)
+	in.loaded = map[string]int64{}
 	markers := loadMarkers{dataDir}
 	interrupted, err := markers.interrupted(k)
 	if err != nil {
@@ -79,7 +83,7 @@ func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func(
 		}
 	}
 	isStored := func(info fakekafka.TopicInfo) bool {
-		return dataDir != "" && offsetsUsed(info) > 0 && !slices.Contains(interrupted, info.Name)
+		return dataDir != "" && OffsetsUsed(info) > 0 && !slices.Contains(interrupted, info.Name)
 	}
 	if err := in.readUnlessStored(k, isStored); err != nil {
 		return err
@@ -104,6 +108,7 @@ func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func(
 		if err := markers.during(name, func() error { return in.produce(topic, count, next) }); err != nil {
 			return err
 		}
+		in.loaded[name] = int64(count)
 		attrs := []any{"topic", name, "records", count}
 		if subject := schemas.Value.Subject(name); encoder.Registry != nil && encoder.Registry.Has(subject) {
 			attrs = append(attrs, "subject", subject)
@@ -116,10 +121,13 @@ func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func(
 	})
 }
 
+// Loaded returns the number of records that Apply has produced to a topic, if it has finished it.
+func (in *Input) Loaded(topic string) int64 { return in.loaded[topic] }
+
 // each creates each topic and calls load for it. It starts the schema registry after a dump of the
 // registry's own topic, and before the records that the registry encodes.
 func (in *Input) each(k *fakekafka.Cluster, startRegistry func() error, load func(*topicLoad, *fakekafka.TopicHandle, fakekafka.TopicInfo) error) error {
-	// New topics have the same defaults. If keepRecords has to change one, the later ones are
+	// New topics have the same defaults. If keepingRecords has to change one, the later ones are
 	// created with that config, which halves the work.
 	newTopicsExpire := false
 	one := func(name string) error {
@@ -165,6 +173,9 @@ func (t *topicLoad) create(topic *fakekafka.TopicHandle, configs ...fakekafka.To
 	if err != nil {
 		err = fmt.Errorf("-load: cannot create topic %q (TOPIC=FILE sets another name): %w", topic.Name(), errors.Unwrap(cmp.Or(createErr, err)))
 	}
+	if core.IsInvalidTopicName(createErr) {
+		err = malformed.Mark(err)
+	}
 	return info, err
 }
 
@@ -176,10 +187,7 @@ func (in *Input) produce(topic *fakekafka.TopicHandle, count int, next recordSou
 	if count == 0 {
 		return nil
 	}
-	if err := keepRecords(topic); err != nil {
-		return err
-	}
-	err := core.Of(topic).Load(topic.Name(), core.EncoderOf(topic), next)
+	err := keepingRecords(topic, func() error { return core.Of(topic).Load(topic.Name(), core.EncoderOf(topic), next) })
 	if rejected := (*jsonl.LineError)(nil); errors.As(err, &rejected) {
 		path, line := in.origin(rejected.Line)
 		return fmt.Errorf("-load %s: %w", path, &jsonl.LineError{Line: line, Element: rejected.Element, Err: rejected.Err})

@@ -45,7 +45,8 @@ func (in *Input) read(log *slog.Logger) error {
 	in.files, in.topics, in.checkedOnly = nil, map[string]*topicLoad{}, false
 	for _, value := range in.Files {
 		topic, path, named := strings.Cut(value, "=")
-		if _, err := os.Stat(value); err == nil || !named {
+		isURL := strings.Contains(topic, "://") // an error must not print the part after "token=" alone
+		if _, err := os.Stat(value); err == nil || !named || isURL {
 			topic, path = "", value
 		}
 		in.files = append(in.files, loadFile{path: path, topic: topic})

@@ -23,7 +23,7 @@ func (m loadMarkers) interrupted(k *fakekafka.Cluster) (topics []string, err err
 	markers := datadir.LoadMarkers(m.dataDir)
 	marked, err := markers.Topics()
 	for _, name := range marked {
-		if info, missing := k.Topic(name).Describe(); missing == nil && offsetsUsed(info) > 0 {
+		if info, missing := k.Topic(name).Describe(); missing == nil && OffsetsUsed(info) > 0 {
 			topics = append(topics, name)
 		} else {
 			err = errors.Join(err, markers.Unmark(name))
@@ -47,7 +47,8 @@ func (m loadMarkers) during(topic string, load func() error) error {
 	return markers.Unmark(topic)
 }
 
-func offsetsUsed(info fakekafka.TopicInfo) (n int64) {
+// OffsetsUsed returns how many records and markers a topic has ever had.
+func OffsetsUsed(info fakekafka.TopicInfo) (n int64) {
 	for _, p := range info.Partitions {
 		n += p.EndOffset
 	}
@@ -77,7 +78,7 @@ func (t *topicLoad) resume(topic *fakekafka.TopicHandle, info fakekafka.TopicInf
 			records++
 		}
 	}
-	if records != offsetsUsed(info) {
+	if records != OffsetsUsed(info) {
 		return fmt.Errorf("-load: topic %q is partly loaded and has changed too much to resume; start without -load and delete the topic, or remove the data directory", info.Name)
 	}
 	log.Warn("resuming an interrupted -load", "topic", info.Name, "stored", records)

@@ -9,13 +9,21 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// keepRecords removes Kafka's default time limit from a topic that is about to be loaded. Seed
-// files often have old timestamps, and a data directory outlives seven days.
-func keepRecords(topic *fakekafka.TopicHandle) error {
+// keepingRecords removes Kafka's default time limit from a topic, and calls load. Seed files often
+// have old timestamps, and a data directory outlives seven days. If load stores nothing, the topic
+// gets its limit back.
+func keepingRecords(topic *fakekafka.TopicHandle, load func() error) error {
 	if !hasDefaultTimeLimit(topic) {
-		return nil
+		return load()
 	}
-	return topic.SetConfig("retention.ms", "-1")
+	if err := topic.SetConfig("retention.ms", "-1"); err != nil {
+		return err
+	}
+	err := load()
+	if err != nil && !core.IsPartialWrite(err) {
+		_ = core.Of(topic).Backend.SetTopicConfig(topic.Name(), "retention.ms", nil) // err matters more
+	}
+	return err
 }
 
 func hasDefaultTimeLimit(topic *fakekafka.TopicHandle) bool {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/internal/broker/datadir/repair"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -34,9 +35,9 @@ func (f *Command) Parse(args []string) error {
 	fs := flag.NewFlagSet("repair", flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	fs.BoolVar(&f.dryRun, "dry-run", false, "")
-	err := fs.Parse(args)
+	err := console.ParseFlags(fs, args)
 	if f.dir = fs.Arg(0); err == nil && fs.NArg() > 0 {
-		err = fs.Parse(fs.Args()[1:])
+		err = console.ParseFlags(fs, fs.Args()[1:])
 	}
 	if err != nil {
 		return fmt.Errorf("%w; see repair -help", err)

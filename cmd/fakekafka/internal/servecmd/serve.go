@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 // session is the servers of one call of the command.
@@ -46,7 +47,7 @@ func Run(ctx context.Context, f *cmdline.Flags, command []string, out console.Ou
 	for _, c := range configs {
 		started, err := server.Start(c)
 		if err != nil {
-			return console.ExitFailure, c.Named(err)
+			return s.abandon(c.Named(err))
 		}
 		defer started.Close()
 		s.servers = append(s.servers, started)
@@ -56,7 +57,7 @@ func Run(ctx context.Context, f *cmdline.Flags, command []string, out console.Ou
 		defer stop()
 	}
 	if err != nil {
-		return console.ExitFailure, err
+		return s.abandon(err)
 	}
 	s.Log.Flush()
 	code := 0
@@ -75,4 +76,15 @@ func Run(ctx context.Context, f *cmdline.Flags, command []string, out console.Ou
 		each.PrintRequiredACLs(s.Stdout)
 	}
 	return code, nil
+}
+
+// abandon undoes the start of the servers, and returns the exit code for its error.
+func (s *session) abandon(err error) (int, error) {
+	for _, each := range s.servers {
+		each.Abandon()
+	}
+	if malformed.Is(err) {
+		return console.ExitUsage, err
+	}
+	return console.ExitFailure, err
 }

@@ -1,10 +1,10 @@
 package server
 
 import (
-	"errors"
 	"regexp"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )
 
 var flagTerms = []struct {
@@ -27,5 +27,5 @@ func NewCluster(opts []fakekafka.Option) (*fakekafka.Cluster, error) {
 	for _, term := range flagTerms {
 		text = term.option.ReplaceAllString(text, term.flag)
 	}
-	return nil, errors.New(text)
+	return nil, malformed.Reword(err, text)
 }

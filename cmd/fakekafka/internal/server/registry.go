@@ -3,12 +3,17 @@ package server
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/url"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/subjects"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
@@ -51,8 +56,27 @@ func (s *Server) startRegistry() error {
 		r.Addr = net.JoinHostPort(host, s.RegistryURL.Port())
 	}
 	registry, err := StartRegistry(s.cluster, r)
+	if r.Enabled() {
+		info, _ := s.cluster.Topic(schemas.Topic).Describe() // a missing topic has no records
+		s.schemaRecords = load.OffsetsUsed(info)
+	}
 	if registry != nil && s.RegistryURL == nil {
 		s.RegistryURL, err = url.Parse(registry.URL())
 	}
 	return err
+}
+
+// WarnOfSubjects warns of the subjects whose names nearly match a topic.
+func WarnOfSubjects(k *fakekafka.Cluster, log *slog.Logger) {
+	registry := core.Of(k).Registry()
+	if registry == nil {
+		return
+	}
+	var names []string
+	for _, subject := range registry.Subjects() {
+		names = append(names, subject.Name)
+	}
+	for _, m := range subjects.Mismatches(names, core.Of(k).Embedded().Meta.Load().TopicNames()) {
+		log.Warn(m.String())
+	}
 }

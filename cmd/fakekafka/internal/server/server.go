@@ -23,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/malformed"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -44,7 +45,7 @@ func (c Config) Named(err error) error {
 	if c.Name == "" {
 		return err
 	}
-	return fmt.Errorf("service %s: %s", c.Name, strings.TrimPrefix(err.Error(), "fakekafka: "))
+	return malformed.Reword(err, fmt.Sprintf("service %s: %s", c.Name, strings.TrimPrefix(err.Error(), "fakekafka: ")))
 }
 
 // ClusterOptions returns the options that a server and a search share.
@@ -83,6 +84,7 @@ type Server struct {
 	cluster          *fakekafka.Cluster
 	stopFollowing    func()
 	needed           map[string]fakekafka.ACLList // by principal, in all clusters since the start
+	schemaRecords    int64                        // in the registry's topic, after the files were registered
 	wasReset, closed bool
 }
 
@@ -94,7 +96,7 @@ func Start(c Config) (*Server, error) {
 	}
 	s := &Server{Config: c, cluster: k, stopFollowing: func() {}}
 	if err := s.start(); err != nil {
-		s.Close()
+		s.Abandon()
 		return nil, err
 	}
 	return s, nil
@@ -134,6 +136,7 @@ func (s *Server) populate() error {
 	if err := s.Input.Apply(s.cluster, s.DataDir, s.startRegistry, s.Log); err != nil {
 		return err
 	}
+	WarnOfSubjects(s.cluster, s.Log)
 	s.stopFollowing = console.Follow(s.cluster, s.Log)
 	return nil
 }

@@ -42,10 +42,13 @@ func (s Set) Get(name string) string { return s[name].value }
 // name on, and the broker rejects it.
 func (s Set) AddFlag(text string) error {
 	name, value, ok := strings.Cut(text, "=")
-	if !ok {
-		return fmt.Errorf("%s: give KEY=VALUE", text)
-	}
 	name = strings.TrimSpace(name)
+	if end := strings.IndexAny(name, ": \t\n"); end >= 0 { // the value, which may be secret, follows
+		name, ok = name[:end], false
+	}
+	if !ok {
+		return fmt.Errorf("%s: give KEY=VALUE", name)
+	}
 	if name == "listeners" && s["advertised.listeners"].implied {
 		delete(s, "advertised.listeners")
 	}

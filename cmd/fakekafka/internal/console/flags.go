@@ -1,0 +1,26 @@
+package console
+
+import (
+	"errors"
+	"flag"
+	"regexp"
+
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
+)
+
+// These match the errors of package flag, which has no error types.
+var (
+	invalidValue = regexp.MustCompile(`^(invalid (?:boolean )?value) "(?:\\.|[^"\\])*"`)
+	invalidName  = regexp.MustCompile(`(?s)^((?:flag provided but not defined|bad flag syntax): [\w.-]*[^\w.-]).+`)
+)
+
+// ParseFlags is [flag.FlagSet.Parse] with errors that repeat no value, because a value that is
+// malformed or given to the wrong flag can still hold a secret.
+func ParseFlags(fs *flag.FlagSet, args []string) error {
+	err := fs.Parse(args)
+	if err == nil || errors.Is(err, flag.ErrHelp) {
+		return err
+	}
+	text := invalidValue.ReplaceAllString(err.Error(), "$1")
+	return errors.New(invalidName.ReplaceAllString(text, "${1}"+secrets.Hidden))
+}
