@@ -187,8 +187,12 @@ func TestFailureOfAScopeShowsOnlyItsOwnAndSharedInstances(t *testing.T) {
 
 func TestFailureCountsRepeatedJoins(t *testing.T) {
 	failureScenario(t, func(t *testing.T, k *fk.Cluster, f *failures) {
+		// The joins race only because another member competes for the partitions.
+		k.Join("billing", fk.Member{ClientID: "resident", Topics: []string{"orders"}, Protocol: fk.Classic})
+		k.Group("billing").AwaitStable(t, 1)
 		visit := func() {
 			for _, name := range []string{"a", "b"} {
+				time.Sleep(20 * time.Millisecond)
 				m := joinRaw(t, k, "billing", name)
 				m.Do(&kmsg.LeaveGroupRequest{Group: "billing", MemberID: m.id})
 			}
@@ -198,7 +202,7 @@ func TestFailureCountsRepeatedJoins(t *testing.T) {
 		visit()
 		visit()
 		require.NotContains(t, f.canceled("repeated", "a and b left and joined 4 times", stableWith(k.Group("billing"), 2)), "Lockstep")
-		k.Group("billing").AwaitStable(t, 0)
+		k.Group("billing").AwaitStable(t, 1)
 		visit()
 		f.canceled("after-a-wait", "call Lockstep", stableWith(k.Group("billing"), 2))
 	}, fk.Topic("orders", 1))

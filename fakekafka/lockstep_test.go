@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // lockstepGroup is a group in lockstep whose members are scripted.
@@ -445,6 +447,51 @@ func TestFailureNamesARace(t *testing.T) {
 				}
 				require.Contains(t, strings.Split(text, "\ngroup g")[0], "\n    "+c.want)
 				require.Equal(t, 1, strings.Count(text, "Lockstep"))
+			}, fk.Topic("o", 2))
+		})
+	}
+}
+
+func TestRestartRacesOnlyWithAnotherMember(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		crashes, hasOther bool
+	}{
+		"stop":                  {},
+		"crash":                 {crashes: true},
+		"stop beside a member":  {hasOther: true},
+		"crash beside a member": {crashes: true, hasOther: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				if c.hasOther {
+					joinManualMember(t, k, "consumer", "other")
+					k.Group("g").AwaitStable(t, 1)
+				}
+				joined := make(chan struct{})
+				app := k.Go("worker", func(ctx context.Context, p *fk.Process) error {
+					r := dialBroker(t, k, "worker", p.Bootstrap())
+					heartbeat := &kmsg.ConsumerGroupHeartbeatRequest{
+						Version: 1, Group: "g", MemberID: fmt.Sprint("m", p.Incarnation()), RebalanceTimeoutMillis: 60_000,
+						SubscribedTopicNames: []string{"o"}, Topics: []kmsg.ConsumerGroupHeartbeatRequestTopic{},
+					}
+					r.Do(heartbeat)
+					joined <- struct{}{}
+					<-ctx.Done()
+					heartbeat.MemberEpoch = -1
+					_, _ = rawclient.RoundTrip(r.Conn, r.ClientID, heartbeat) // it fails after a crash
+					return r.Close()
+				})
+				<-joined
+				if c.crashes {
+					app.Crash()
+				} else {
+					require.NoError(t, app.Stop())
+				}
+				require.NoError(t, app.Restart())
+				<-joined
+				text := timeoutMessage(t, stableWith(k.Group("g"), 9))
+				require.Equal(t, c.hasOther, strings.Contains(text, "a race"), text)
 			}, fk.Topic("o", 2))
 		})
 	}

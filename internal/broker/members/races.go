@@ -70,10 +70,22 @@ func (g *Group) noteJoin(ev *model.Event, from *Request) {
 		h.races.Return = Race{former.removal, join}
 	case from.expected: // the assignment waits for this join, whenever it arrives
 		return
-	case followsChange && !sharesAssignment:
+	case followsChange && !sharesAssignment && g.hasOtherRunningMember(ev.Member):
 		h.races.Overlap = Race{h.last, join}
 	}
 	h.noteChange(from.Sender, join)
+}
+
+// hasOtherRunningMember reports whether the group has another member whose process has not ended.
+// Without one, as after a restart of the only instance, the time of a join decides no assignment.
+func (g *Group) hasOtherRunningMember(member string) bool {
+	for id, r := range g.joined {
+		isReplaced := r.client.Process != nil && r.client.Process.IsReplaced()
+		if id != member && !isReplaced && !r.client.Link().Crashed {
+			return true
+		}
+	}
+	return false
 }
 
 // noteLeave records whether a member has left separately from another member of its process, although
