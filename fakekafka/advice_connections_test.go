@@ -183,8 +183,13 @@ func TestAdviceOnVersions(t *testing.T) {
 			fk.Config("group.share.enable", "false"), fk.Config("group.share.enable", "true"), fk.Version("4.1"), topic),
 		"set its broker version to 2.1 or newer": func(x *adviceRun) {
 			current := fk.Version("4.3")
-			sends(&kmsg.OffsetFetchRequest{Version: ifFixed[int16](x, 5, 0), Group: "g"}, current, current)(x)
+			sends(&kmsg.DescribeConfigsRequest{Version: ifFixed[int16](x, 2, 0)}, current, current)(x)
 		},
+		"set the request's version to 2 or later": func(x *adviceRun) {
+			current := fk.Version("4.3")
+			sends(&kmsg.OffsetFetchRequest{Version: ifFixed[int16](x, 2, 0), Group: "g"}, current, current)(x)
+		},
+		`pass fakekafka.Version("3.9")`: sends(&kmsg.DescribeConfigsRequest{}, fk.Version("4.3"), fk.Version("3.9")),
 		"set the request's version to 1 or later": func(x *adviceRun) {
 			old := fk.Version("3.9")
 			sends(&kmsg.OffsetFetchRequest{Version: ifFixed[int16](x, 1, 0), Group: "g"}, old, old)(x)

@@ -1,8 +1,11 @@
 package fakekafka_test
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -120,5 +123,36 @@ func TestRejectedApiVersionsIsInTheRequestLog(t *testing.T) {
 		r.Skip() // the response has the format of v0
 		r.Do(&kmsg.ApiVersionsRequest{Version: 2})
 		require.Equal(t, 2, k.Requests(fk.ApiVersions).Count())
+	}
+}
+
+// The member reconnects and repeats its commit every second, as sarama does.
+func TestUnservedCommitExtendsNoWaitAndWarnsOnce(t *testing.T) {
+	t.Parallel()
+	for name, version := range map[string]int16{"too old": 1, "too new": 8} {
+		t.Run(name, func(t *testing.T) {
+			var log brokertest.LogBuffer
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				k.Topic("orders").Produce(fk.V("a"))
+				m := joinRaw(t, k, "billing", "worker")
+				ctx, stop := context.WithCancel(t.Context())
+				var worker sync.WaitGroup
+				worker.Go(func() {
+					for ; ctx.Err() == nil; time.Sleep(time.Second) {
+						r := dialRaw(t, k, "worker")
+						r.Do(&kmsg.HeartbeatRequest{Group: "billing", MemberID: m.id, Generation: m.generation})
+						r.requireDisconnect(&kmsg.OffsetCommitRequest{Version: version, Group: "billing"})
+					}
+				})
+				began := time.Now()
+				text := failure(t, func(tb testing.TB) { k.Group("billing").AwaitLag(tb, 0) })
+				took := time.Since(began)
+				stop()
+				worker.Wait()
+				require.Equal(t, 10*time.Second, took)
+				require.Contains(t, text, fmt.Sprint("OffsetCommit v", version))
+			}, fk.Topic("orders", 1), fk.MaxVersion(fk.OffsetCommit, 7), fk.Logger(slog.New(slog.NewTextHandler(&log, nil))))
+			require.Equal(t, 1, strings.Count(log.String(), "level=WARN"), log.String())
+		})
 	}
 }

@@ -62,6 +62,7 @@ func (c *connClient) Link() members.Link {
 		Held:          conn.Blocked.Load() != 0,
 		HeartbeatHeld: conn.Blocked.Heartbeat(),
 		BrokerKilled:  conn.BrokerKilled(),
+		SentUnserved:  conn.SentUnserved(),
 		DroppedAt:     conn.DroppedAt(),
 		ReleasedAt:    conn.Blocked.Ended(),
 	}

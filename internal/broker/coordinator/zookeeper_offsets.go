@@ -12,10 +12,11 @@ import (
 
 // rejectZooKeeperOffsets responds to OffsetCommit v0 and OffsetFetch v0, which keep offsets in
 // ZooKeeper. Kafka 3 in KRaft mode advertises them, and every broker returns UNSUPPORTED_VERSION.
+// The advice names no setting, because none changes the version of a hand-written request.
 func (co *Groups) rejectZooKeeperOffsets(r *transport.Request) (protocol.Response, error) {
 	if c := r.Conn(); c != nil {
 		c.Diagnose(fmt.Sprintf("sent %s v0, which keeps offsets in ZooKeeper and fails with %s, as on Kafka in KRaft mode; "+
-			"set the request's version to 1 or later, or %s", r.Key, wire.UnsupportedVersion, transport.RaiseClientVersion))
+			"set the request's version to 1 or later, or update the client", r.Key, wire.UnsupportedVersion))
 	}
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		return co.respondWithoutShard(groups.Command{Request: r.Body}, wire.UnsupportedVersion)

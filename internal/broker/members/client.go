@@ -57,6 +57,7 @@ type Link struct {
 	HeartbeatHeld bool // that request is a heartbeat
 	Idle          bool // it is scripted and has no request in flight, so it has done all that it would
 	BrokerKilled  bool // the connection's broker was killed, and has not started since
+	SentUnserved  bool // the broker closed it because it does not serve the version of a request
 
 	DroppedAt  time.Time // when the broker closed the connection; zero if it has not
 	ReleasedAt time.Time // when Held last ended

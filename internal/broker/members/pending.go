@@ -81,7 +81,7 @@ func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
 		}
 	}
 	for _, reason := range g.Pending(wall, s, o, noticeLimit) {
-		if reason.Kind != Leaving {
+		if reason.Kind != Leaving && !g.recursForever(reason) {
 			return true
 		}
 	}
@@ -96,6 +96,16 @@ func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
 		}
 		return !continued[r] && r.mayReturn(wall) && wall.Before(returnBy)
 	})
+}
+
+// recursForever reports whether a reason is a disconnect for a request version that is not served.
+// The client sends that version again after each reconnect, so no wait outlasts the reason.
+func (g *Group) recursForever(reason Reason) bool {
+	if reason.Kind != Disconnected {
+		return false
+	}
+	r := g.joined[reason.Member.ID]
+	return r.client.Link().SentUnserved && r.pace.displaced.IsZero()
 }
 
 // isAwaited reports whether a member must send a request before its group can become stable. A member

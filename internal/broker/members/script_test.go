@@ -78,7 +78,7 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		}
 	case "read-only": // read-only [no]
 		w.readOnly = len(args) == 0
-	case "link": // link NAME [closed] [dropped] [killed] [abandoned] [paused] [crashed] [held] [heartbeat-held] [idle]
+	case "link": // link NAME [closed] [dropped] [unserved] [killed] [abandoned] [paused] [crashed] [held] [heartbeat-held] [idle]
 		w.setLink(args[0], args[1:])
 	case "join": // join NAME... sends each client's next join
 		for _, name := range args {

@@ -182,7 +182,7 @@ func (w *world) setLink(name string, flags []string) {
 	p.link = Link{
 		Open: !has("closed") && !has("dropped"), Paused: has("paused"), Crashed: has("crashed"), Idle: has("idle"),
 		Held: has("held") || has("heartbeat-held"), HeartbeatHeld: has("heartbeat-held"), ReleasedAt: released,
-		BrokerKilled: has("killed"),
+		BrokerKilled: has("killed"), SentUnserved: has("unserved"),
 	}
 	if has("dropped") {
 		p.link.DroppedAt = w.wall

@@ -78,6 +78,7 @@ type Conn struct {
 	dropped    concurrent.Pointer[time.Time] // see DroppedAt
 	closed     concurrent.Pointer[time.Time] // see ClosedAt
 	cutOff     atomic.Bool                   // see WasCutOff
+	unserved   atomic.Bool                   // see SentUnserved
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -138,6 +139,18 @@ func (c *Conn) serve() {
 	c.end(err)
 }
 
+// isRetry reports whether the client has recently been disconnected for the same lasting reason.
+func (c *Conn) isRetry(err error) bool {
+	var unsupported *wire.UnsupportedError
+	switch retries := &c.server.set.Journal.Retries; {
+	case errors.Is(err, memguard.ErrFull):
+		return !retries.IsNew(c.ClientID() + " out of memory")
+	case errors.As(err, &unsupported):
+		return !retries.IsNew(c.ClientID() + " " + unsupported.Error())
+	}
+	return false
+}
+
 // end closes the connection because of err. If another goroutine has taken the connection over, it
 // does nothing.
 func (c *Conn) end(err error) {
@@ -145,8 +158,7 @@ func (c *Conn) end(err error) {
 		return
 	}
 	var bad badInput
-	isRetry := errors.Is(err, memguard.ErrFull) && !c.server.set.Journal.Retries.IsNew(c.ClientID()+" out of memory")
-	if errors.As(err, &bad) && !isRetry {
+	if errors.As(err, &bad) && !c.isRetry(err) {
 		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+c.remedy(err))
 	}
 	switch {

@@ -15,7 +15,9 @@ func (ns *Servers) CheckRelease(r *Request, next Handler) (protocol.Response, er
 		return next(r)
 	case r.Key == wire.ApiVersions:
 		return ns.apiVersionsUnsupported(), nil
-	case ns.release.ExceedsCap(r.Key, r.Version):
+	}
+	r.Conn().unserved.Store(true)
+	if ns.release.ExceedsCap(r.Key, r.Version) {
 		r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which fakekafka.MaxVersion rules out; lower the Kafka version that the client assumes, or raise the limit", r.Key, r.Version))
 		return nil, NoResponse("the request is too new for MaxVersion")
 	}
@@ -23,6 +25,10 @@ func (ns *Servers) CheckRelease(r *Request, next Handler) (protocol.Response, er
 		r.Key, r.Version, ns.release, ns.Audience.Pick("fakekafka.Version (flag -kafka-version)", "-kafka-version")))
 	return nil, NoResponse("the request is too new for Kafka %s", ns.release)
 }
+
+// SentUnserved reports whether the client has sent a request version that the broker does not serve,
+// which closes the connection.
+func (c *Conn) SentUnserved() bool { return c.unserved.Load() }
 
 // parseHeader parses a frame's header. Releases before 4.0 accept the versions that 4.0 removed.
 func (c *Conn) parseHeader(frame []byte) (body []byte, err error) {
@@ -36,6 +42,8 @@ func (c *Conn) parseHeader(frame []byte) (body []byte, err error) {
 // if the request is too old.
 func (c *Conn) headerError(err error) error {
 	h, release := &c.header, c.server.set.release
+	var unsupported *wire.UnsupportedError
+	c.unserved.Store(errors.As(err, &unsupported))
 	if !release.Before(4, 0) || !wire.OldMessageFormat(h.Key, h.Version) {
 		if advice := c.remedy(err); advice != "" {
 			c.noteRejection("was disconnected: " + err.Error() + advice) // end logs the error
@@ -57,7 +65,24 @@ func (c *Conn) remedy(err error) string {
 	case wire.OldMessageFormat(u.Key, u.Version):
 		return asKafka + c.oldFormatAdvice()
 	}
-	return asKafka + "update the client (sarama: to 1.41 or newer), or set its broker version to 2.1 or newer (sarama: Config.Version)"
+	return asKafka + c.oldVersionAdvice(u.Key, u.Version)
+}
+
+// oldVersionAdvice is for a request version that Kafka 4 has removed.
+func (c *Conn) oldVersionAdvice(key wire.Key, version int16) string {
+	switch {
+	case !wire.Legacy(key, version): // the preview of a newer API
+		return "update the client"
+	case version == 0 && (key == wire.OffsetCommit || key == wire.OffsetFetch): // Kafka 3 rejects these too
+		return "set the request's version to 2 or later, or update the client and set its broker version to 2.1 or newer"
+	}
+	// sarama before 1.41 ignores Config.Version for some requests, so it may need both changes.
+	advice := "update the client (sarama: to 1.41 or newer) and set its broker version to 2.1 or newer (sarama: Config.Version)"
+	if key == wire.OffsetCommit {
+		advice = "update the client (sarama: to 1.41 or newer, or set Consumer.Offsets.Retention)"
+	}
+	return advice + "; if production runs Kafka 3, pass " +
+		c.server.set.Audience.Pick(`fakekafka.Version("3.9") (flag -kafka-version)`, "-kafka-version 3.9") + " instead"
 }
 
 // oldFormatAdvice is for a client that uses message format v0 or v1. Many such clients have no
@@ -72,14 +97,8 @@ func (c *Conn) oldFormatAdvice() string {
 		needed = "0.11"
 	}
 	return update + "; if the client has a setting for it, raise the Kafka version that it assumes to " +
-		needed + " or later " + versionSettings
+		needed + " or later (sarama: Config.Version; kafka-python: api_version; librdkafka: api.version.request=true)"
 }
-
-const versionSettings = "(sarama: Config.Version; kafka-python: api_version; librdkafka: api.version.request=true)"
-
-// RaiseClientVersion is the advice for a client whose requests are too old for every release.
-const RaiseClientVersion = "raise the Kafka version that the client assumes to 0.11 or later " +
-	versionSettings + ", or update the client"
 
 func (ns *Servers) apiVersionsUnsupported() protocol.Response {
 	_, maxVersion, _ := ns.release.Advertised(wire.ApiVersions)
