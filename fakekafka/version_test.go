@@ -126,7 +126,7 @@ func TestRejectedApiVersionsIsInTheRequestLog(t *testing.T) {
 	}
 }
 
-// The member reconnects and repeats its commit every second, as sarama does.
+// The member reconnects and repeats its commit about every second, as sarama does.
 func TestUnservedCommitExtendsNoWaitAndWarnsOnce(t *testing.T) {
 	t.Parallel()
 	for name, version := range map[string]int16{"too old": 1, "too new": 8} {
@@ -138,7 +138,7 @@ func TestUnservedCommitExtendsNoWaitAndWarnsOnce(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				var worker sync.WaitGroup
 				worker.Go(func() {
-					for ; ctx.Err() == nil; time.Sleep(time.Second) {
+					for ; ctx.Err() == nil; time.Sleep(900 * time.Millisecond) {
 						r := dialRaw(t, k, "worker")
 						r.Do(&kmsg.HeartbeatRequest{Group: "billing", MemberID: m.id, Generation: m.generation})
 						r.requireDisconnect(&kmsg.OffsetCommitRequest{Version: version, Group: "billing"})
@@ -151,6 +151,7 @@ func TestUnservedCommitExtendsNoWaitAndWarnsOnce(t *testing.T) {
 				worker.Wait()
 				require.Equal(t, 10*time.Second, took)
 				require.Contains(t, text, fmt.Sprint("OffsetCommit v", version))
+				require.Contains(t, text, "not sending heartbeats; it has not reconnected since its request")
 			}, fk.Topic("orders", 1), fk.MaxVersion(fk.OffsetCommit, 7), fk.Logger(slog.New(slog.NewTextHandler(&log, nil))))
 			require.Equal(t, 1, strings.Count(log.String(), "level=WARN"), log.String())
 		})

@@ -193,7 +193,7 @@ var churnRuns = []run{
 		}},
 	{name: "risks that take minutes", only: long,
 		change: worker{calls: true, options: []kgo.Opt{kgo.MetadataMaxAge(time.Hour)}}.skipping("ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites"),
-		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in .*MetadataMaxAge in franz-go`}},
+		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in .*MetadataMaxAge .* in franz-go`}},
 	{name: "circles", only: short, change: worker{retries: forever, backoff: time.Second / 5}.skipping(), want: []string{`risk: .*circling in topic retry`}},
 	{name: "circles without a backoff", only: long, change: worker{retries: forever}.skipping(), want: []string{`risk: .*circling in topic retry.*cannot check`}},
 

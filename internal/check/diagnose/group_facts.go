@@ -92,6 +92,8 @@ func whySilent(c *members.Client) string {
 	switch link := c.Link(); {
 	case link.Crashed:
 		return "; its process ended without leaving the group"
+	case link.SentUnserved:
+		return "; it has not reconnected since its request with a version that is not served"
 	case link.Reachable():
 		return "; its client is still connected and has not left the group"
 	case !link.Open && !link.Paused && link.DroppedAt.IsZero():

@@ -144,7 +144,9 @@ func RefreshClause(j *journal.Journal, s groups.State, past *ledger.Group, topic
 		return "; " + unseen
 	}
 	leader, hasLeader := leaderOf(s)
-	if s.Protocol != groupstate.Classic || !hasLeader || !AssignsAll(s.Assignor) {
+	// KafkaJS's assignor is not in AssignsAll, because that list also decides when waits pass.
+	assignsNewPartitions := AssignsAll(s.Assignor) || s.Assignor == "RoundRobinAssigner"
+	if s.Protocol != groupstate.Classic || !hasLeader || !assignsNewPartitions {
 		return ""
 	}
 	if !slices.Contains(leader.Subscribed, topic) {

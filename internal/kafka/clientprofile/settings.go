@@ -21,7 +21,7 @@ const (
 var (
 	javaSettings       = Settings{"auto.offset.reset=earliest", "session.timeout.ms", "metadata.max.age.ms"}
 	librdkafkaSettings = Settings{"auto.offset.reset=earliest", "session.timeout.ms", "topic.metadata.refresh.interval.ms"}
-	franzSettings      = Settings{"ConsumeStartOffset(NewOffset().AtStart())", "SessionTimeout", "MetadataMaxAge"}
+	franzSettings      = Settings{"ConsumeStartOffset(NewOffset().AtStart())", "SessionTimeout", "MetadataMaxAge (and MetadataMinAge, below 5 s)"}
 	saramaSettings     = Settings{"Consumer.Offsets.Initial = OffsetOldest", "Consumer.Group.Session.Timeout", "Metadata.RefreshFrequency"}
 	kafkaGoSettings    = Settings{"StartOffset: FirstOffset", "SessionTimeout", ""} // it has IgnoresNewTopics
 	kafkaJSSettings    = Settings{"fromBeginning: true", "sessionTimeout", "metadataMaxAge"}

@@ -16,6 +16,8 @@ const (
 
 const useTCP = "use fakekafka.Start instead of Bubble"
 
+const shopifyAdvice = "Shopify/sarama has no adapter, which a bubble needs. Update to IBM/sarama, or " + useTCP + "."
+
 // withheldAdvice applies if a client waits for a lock during a pause or a hold.
 const withheldAdvice = "Call Resume or Release before the test sleeps, waits or skips time, " +
 	"remove the member with Evict instead of pausing it, or " + useTCP + "."
@@ -31,7 +33,8 @@ type obstacle struct {
 var obstacles = []obstacle{
 	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions, concurrent commits and commits during a rebalance. " +
 		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade to franz-go 1.21 or later, or " + useTCP + "."},
-	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
+	{lock, []string{shopify}, shopifyAdvice},
+	{lock, []string{sarama}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
 		"Call saramatest.Configure after all other settings, " +
 		"and let Consume return before Close. End a pause within 30 s of virtual time, and skip longer times with FastForward. " +
 		"For latency, delays, and pauses or holds that meet a call of Commit, " + useTCP + "."},
@@ -42,7 +45,8 @@ var obstacles = []obstacle{
 		"Unlock before the wait, or replace the mutex with a channel of capacity 1 that is made in the bubble."},
 
 	{socket, []string{franzGo}, "franz-go uses a real socket. Create the client with kgotest.Opts(k, name) or kgo.Dialer(k.DialContext), and pass no other dialer after it."},
-	{socket, []string{sarama, shopify}, "sarama uses a real socket. Call saramatest.Configure(k, name, config), and do not replace config.Net.Proxy afterwards."},
+	{socket, []string{shopify}, shopifyAdvice},
+	{socket, []string{sarama}, "sarama uses a real socket. Call saramatest.Configure(k, name, config), and do not replace config.Net.Proxy afterwards."},
 	{socket, []string{kafkaGo}, "kafka-go uses a real socket. Call kafkagotest.ConfigureReader or ConfigureWriter, or set Dialer.DialFunc and Transport.Dial to k.DialContext."},
 	{socket, []string{"database/sql", "github.com/jackc/", "github.com/lib/pq", "github.com/go-sql-driver/", "github.com/redis/", "go.mongodb.org/"},
 		"A database connection uses a real socket. Replace the database with an in-memory fake, or " + useTCP + "."},
@@ -55,7 +59,8 @@ var obstacles = []obstacle{
 
 	{outside, []string{"github.com/rcrowley/go-metrics"}, "sarama's metrics use a global ticker. " +
 		"Call saramatest.Configure(k, name, config) after all other settings, or set metrics.UseNilMetrics = true before creating a client."},
-	{outside, []string{sarama, shopify}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +
+	{outside, []string{shopify}, shopifyAdvice},
+	{outside, []string{sarama}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +
 		"Call saramatest.Configure(k, name, config), and do not run sarama in parallel tests."},
 	{outside, nil, "Create channels, contexts, timers and clients inside the function passed to Bubble, and use the t that it receives."},
 }

@@ -228,6 +228,7 @@ func TestAdviceAndLimitDependOnTheCaller(t *testing.T) {
 	}{
 		{"sync.Mutex.Lock", []string{mutex, "github.com/twmb/franz-go/pkg/kgo.(*Client).EndTransaction"}, "-tags synctests", 2 * time.Second},
 		{"sync.Mutex.Lock, 3 minutes", []string{mutex, "github.com/IBM/sarama.(*Broker).sendAndReceive"}, "saramatest.Configure", 2 * time.Second},
+		{"IO wait", []string{read, "github.com/Shopify/sarama.(*Broker).readFull"}, "Shopify/sarama has no adapter", 5 * time.Second},
 		{"sync.RWMutex.RLock", []string{mutex, "billing.onRevoke", "github.com/twmb/franz-go/pkg/kgo.(*groupConsumer).revoke"}, "Unlock before", 5 * time.Second},
 		{"IO wait", []string{read, "github.com/segmentio/kafka-go.(*Conn).waitResponse"}, "kafkagotest", 5 * time.Second},
 		{"IO wait", []string{read, "example.com/driver.recv", "database/sql.(*DB).Query"}, "database", 5 * time.Second},
