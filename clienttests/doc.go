@@ -13,6 +13,7 @@
 //	records    record batches
 //	process    supervised processes
 //	security   TLS, SASL and ACLs
+//	advice     the remedies in messages that name a client's setting
 //	helper     code that these tests share
 //
 // The tests of Java, Python and Node clients skip unless FAKEKAFKA_ALL_CLIENTS is set. Those of

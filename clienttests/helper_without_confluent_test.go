@@ -2,7 +2,11 @@
 
 package clienttests
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
 
 // This file replaces those that use confluent-kafka-go, which is slow to compile and link.
 
@@ -18,3 +22,5 @@ func confluentWorkers() []workerKind                { return nil }
 func confluentReportKinds() []reportKind            { return nil }
 func confluentLifeKinds() []lifeKind                { return nil }
 func librdkafkaKilledKinds(string) []workerKind     { return nil }
+
+func startTunedLibrdkafka(t *testing.T, _ *fakekafka.Cluster, _ tuning) { TestConfluent(t) }

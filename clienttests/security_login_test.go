@@ -161,17 +161,19 @@ func (l login) client(t *testing.T, opts ...kgo.Opt) *kgo.Client {
 
 func TestLoginFranzGo(t *testing.T) {
 	t.Parallel()
-	testLogins(t, func(ctx context.Context, l login) error {
-		cl, err := kgo.NewClient(l.kgoOptions()...)
-		if err != nil {
-			return err
-		}
-		defer cl.Close()
-		if err := cl.Ping(ctx); err != nil {
-			return err
-		}
-		return cl.ProduceSync(ctx, kgo.StringRecord("hello")).FirstErr()
-	})
+	testLogins(t, sendWithFranzGo)
+}
+
+func sendWithFranzGo(ctx context.Context, l login) error {
+	cl, err := kgo.NewClient(l.kgoOptions()...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	if err := cl.Ping(ctx); err != nil {
+		return err
+	}
+	return cl.ProduceSync(ctx, kgo.StringRecord("hello")).FirstErr()
 }
 
 // saramaSCRAM adapts a SCRAM client to sarama.

@@ -32,6 +32,11 @@ var reportRuns = []run{
 			s.Strict = true
 			withFunction(closesSlowly)(t, s)
 		}},
+	{name: "a Close with a grace period", only: "LongOutage", want: []string{`PASS: TestWholeService/LongOutage`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			s.Strict = true
+			withFunction(closesAfterGracePeriod)(t, s)
+		}},
 }
 
 func withFunction(run func(context.Context, *fakekafka.Process) error) func(*testing.T, *servicetest.Service) {
@@ -78,7 +83,23 @@ func commitsLate(ctx context.Context, p *fakekafka.Process) error {
 
 // closesSlowly is a relay whose Close has no limit.
 func closesSlowly(ctx context.Context, p *fakekafka.Process) error {
-	cl, err := kgo.NewClient(append(relay{}.options(p, nil), kgo.RetryTimeout(time.Minute), kgo.RequestRetries(100))...)
+	return relayWithLongRetries(ctx, p.Context(), p)
+}
+
+// closesAfterGracePeriod follows the advice that closesSlowly gets.
+func closesAfterGracePeriod(ctx context.Context, p *fakekafka.Process) error {
+	client, cancel := context.WithCancel(p.Context())
+	defer cancel()
+	context.AfterFunc(ctx, func() {
+		pause(client, 5*time.Second)
+		cancel()
+	})
+	return relayWithLongRetries(ctx, client, p)
+}
+
+// relayWithLongRetries creates its client with the second context.
+func relayWithLongRetries(ctx, client context.Context, p *fakekafka.Process) error {
+	cl, err := kgo.NewClient(append(relay{}.options(p, nil), kgo.WithContext(client), kgo.RetryTimeout(time.Minute), kgo.RequestRetries(100))...)
 	if err != nil {
 		return err
 	}

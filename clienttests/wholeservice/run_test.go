@@ -138,7 +138,8 @@ var runs = []run{
 	}},
 	{name: "Setenv", only: "Backlog|Trickle|Faults", change: callsSetenv, want: []string{`in turn, because t.Setenv affects the whole process`}},
 	{name: "waits for its minimum bytes", inRealTime: true, relay: relay{minBytes: 1 << 20}, only: "Faults",
-		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes`}},
+		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes; .*lower MinBytes`}},
+	{name: "has lowered its minimum bytes", inRealTime: true, relay: relay{minBytes: 1}, only: "Faults", not: `each fetch waits`},
 	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
 	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true},
 		change: func(t *testing.T, s *servicetest.Service) {
@@ -214,7 +215,7 @@ var runs = []run{
 		want: []string{anInput + `has no output`, `event: a received 503`}},
 	{name: "fails at a tombstone", relay: relay{failsAtTombstone: true}, change: strict, only: "OddInput", fails: true,
 		want: []string{`process "a": no value\n.*event: a record with a null value \(a tombstone\) had arrived: "key-\d"=null`}},
-	{name: "reads aborted input", change: strict, only: "AbortedInput", fails: true, want: []string{`although its transaction was aborted`}},
+	{name: "reads aborted input", change: strict, only: "AbortedInput", fails: true, want: []string{`although its transaction was aborted`, `it needs the isolation level read_committed`}},
 	{name: "waits at a gap", relay: relay{isStrict: true, waitsAtGap: true}, only: "AbortedInput", fails: true, want: []string{`event: .*gaps from compaction`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			s.Strict, s.Options = true, append(s.Options, fakekafka.WaitLimit(5*time.Second))
@@ -224,7 +225,7 @@ var runs = []run{
 	{name: "repeats after a stop", relay: relay{autoCommits: true, skipsFinalCommit: true}, change: strict, only: "CleanStop", fails: true,
 		want: []string{`has a duplicate output, although its instance had finished it before a clean stop`}},
 	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`, `WaitLimit above 30s`}},
-	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1`}},
+	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1.*; use acks=all`}},
 	{name: "compares no order", relay: relay{changesKeys: true}, change: strict, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
 
 	// A failure that loses nothing hides no loss.
