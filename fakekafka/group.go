@@ -116,6 +116,7 @@ func (g *Group) snapshot() GroupState {
 	g.k.core.Backend.Look(func() {
 		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
 			s = g.withoutGuests(have)
+			g.describeClients(s.Members)
 		}
 	})
 	return s

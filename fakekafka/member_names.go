@@ -25,8 +25,20 @@ func (g *Group) lookUp(name string) (found []MemberState, err error) {
 			return
 		}
 		found, err = g.resolve(g.withoutGuests(s), name)
+		g.describeClients(found)
 	})
 	return found, err
+}
+
+// describeClients sets the DescribedClientID of each member of a supervised process to the ID that
+// its client has sent. The coordinator has the name of the process there, which the messages about
+// unknown members need. It runs on the control loop.
+func (g *Group) describeClients(members []MemberState) {
+	for i, m := range members {
+		if g.processOf(m) != nil {
+			members[i].DescribedClientID = g.k.embedded().Groups.Clients(g.id).Client(m.ID).Within
+		}
+	}
 }
 
 // resolve returns the one member that has a name, or all members of the process that has it, in

@@ -36,7 +36,8 @@ type MemberState struct {
 	// the broker corrects it.
 	ClientID string
 	// DescribedClientID is the client ID that DescribeGroups returns. For a static classic member,
-	// Kafka keeps the ID of its first process.
+	// Kafka keeps the ID of its first process. For a member of a supervised process, it is the ID
+	// that the client has sent, and ClientID is the name of the process.
 	DescribedClientID string
 	InstanceID        string // "" for a dynamic member
 	Host              string // as Kafka shows it, "/127.0.0.1"
