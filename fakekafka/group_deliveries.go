@@ -21,6 +21,9 @@ import (
 // [ClientConfig.Polled] or [Group.MarkHandled] reported it. If it was sent without such evidence,
 // the entry says "cannot check".
 //
+// librdkafka can go on fetching a partition that it has lost. If the partition returns, such a fetch
+// gives an entry that says "cannot check", until the client moves to its real position or commits.
+//
 // Fetches are attributed to members by client ID. If the result depends on a fetch that could be
 // another consumer's, the entry says "cannot attribute" and how to fix that.
 //
@@ -33,7 +36,8 @@ func (g *Group) Skipped() []string {
 }
 
 // RequireNothingSkipped fails the test if [Group.Skipped] is not empty or no client has used the group.
-// If the owner has just been sent the missing records, it first waits for the owner's next fetch.
+// If the owner has just been sent the missing records, or is librdkafka and may not have its position
+// yet, it first waits for the owner's next fetch.
 // Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	tb.Helper()
@@ -78,6 +82,9 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 // owner's if its producer has that consumer's client ID or supervised process, and the owner has
 // another. A library's default client ID proves nothing. Such a commit is safe if the owner then
 // starts after its records.
+//
+// librdkafka sends a commit again after a coordinator's error, even if a newer one has succeeded. One
+// repeat with identical offsets is no longer reported once a later commit has restored the offset.
 //
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
 // undo the new owner's commit, so it is reported, and the entry names the client.

@@ -65,6 +65,7 @@ func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (prot
 	if err == nil {
 		c.Journal.LogRejections(r.ClientID, r.Key, resp)
 		c.Journal.WantedTopics.NoteJoin(r.ClientID, r.Body, resp)
+		c.Groups.NoteRejectedCommit(r, resp)
 	}
 	return resp, err
 }

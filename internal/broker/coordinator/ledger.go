@@ -10,8 +10,11 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -83,6 +86,43 @@ func recordRequest(l *ledger.Ledger, req *members.Request, now time.Time) {
 	if join, ok := req.Body.(*kmsg.JoinGroupRequest); ok {
 		g.JoinRequested(join, now)
 	}
+	if commit, ok := req.Body.(*kmsg.OffsetCommitRequest); ok {
+		deliveries, _ := l.Group(group)
+		deliveries.CommitRequested(commit)
+	}
+}
+
+// NoteRejectedCommit passes to the ledger a commit that its client will send again by itself. It
+// needs the response that the client gets, because a fault rule can have caused the error. Any
+// goroutine may call it.
+func (co *Groups) NoteRejectedCommit(r *transport.Request, response protocol.Response) {
+	resp, ok := response.(*kmsg.OffsetCommitResponse)
+	if !ok || !hasOnlyCoordinatorErrors(resp) || !r.Traits().Has(clientprofile.RepeatsRejectedCommits) {
+		return
+	}
+	req := r.Body.(*kmsg.OffsetCommitRequest)
+	group, id := req.Group, ledger.IdentifyCommit(req)
+	co.Loop.Post(func() { // this precedes the response, and therefore the repeated request
+		if g, exists := co.ledger.Group(group); exists {
+			g.CommitRejected(id)
+		}
+	})
+}
+
+// hasOnlyCoordinatorErrors reports whether all partitions have failed because the coordinator has
+// moved or is not ready.
+func hasOnlyCoordinatorErrors(resp *kmsg.OffsetCommitResponse) (found bool) {
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			switch wire.Code(p.ErrorCode) {
+			case wire.NotCoordinator, wire.CoordinatorNotAvailable, wire.CoordinatorLoadInProgress:
+				found = true
+			default:
+				return false
+			}
+		}
+	}
+	return found
 }
 
 // recordUse notes a request that uses a group's offsets. The test's own commits do not pass through here.

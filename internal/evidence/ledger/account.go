@@ -66,7 +66,7 @@ type account struct {
 	watched     bool     // a skip was evaluated as pending, so a caller may be waiting for evidence
 	overflowed  bool     // a set has exceeded maxSpans
 	unsafe      findings
-	undecided   []*commit // commits whose result depends on attribution or on a later fetch
+	undecided   []*commit // commits whose result depends on attribution, or on a later fetch or commit
 	transaction []*commit // commits that wait for their transaction to end
 }
 

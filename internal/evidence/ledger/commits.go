@@ -20,6 +20,8 @@ type commit struct {
 	contested bool // see addPending
 	// ownerStart is the account's, for a zombie's commit that the owner may yet continue from.
 	ownerStart *int64
+	// restoredBy is the offset whose commit makes this one safe, or 0. See rejected_commits.go.
+	restoredBy int64
 }
 
 func (g *Group) applyOffsets(e *model.Event) {
@@ -42,6 +44,7 @@ func (g *Group) applyOffsets(e *model.Event) {
 				reached, isStale := min(e.Offset, end), g.isStale(a, e, log)
 				if e.Member != "" {
 					a.takePending(e.Offset) // an earlier attempt no longer counts
+					a.dropRestored(e.Offset)
 					a.addCommit(g.checkCommit(a, e, log))
 				} else if e.Cause != "" { // the end of a transaction
 					a.commitPending(e.Offset)
@@ -104,10 +107,15 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 		return c
 	case e.Offset < base:
 		// Moving back over markers only repeats nothing.
-		if _, ok := firstRecord(log, Span{e.Offset, base}); ok || e.Offset < bounds.From {
-			return unsafe(", backwards from offset %d", a.committed)
+		if _, ok := firstRecord(log, Span{e.Offset, base}); !ok && e.Offset >= bounds.From {
+			return nil
 		}
-		return nil
+		c := unsafe(", backwards from offset %d", a.committed)
+		if g.rejected.explains(e) {
+			c.restoredBy = base
+			c.Text += "; it repeats a commit that the coordinator had rejected, and no later commit has restored the offset"
+		}
+		return c
 	}
 
 	a.resume(e.Member, e.Offset)
@@ -180,7 +188,7 @@ func (a *account) addCommit(c *commit) {
 	if c == nil {
 		return
 	}
-	if len(c.witnesses) > 0 || c.ownerStart != nil {
+	if len(c.witnesses) > 0 || c.ownerStart != nil || c.restoredBy > 0 {
 		if a.undecided = append(a.undecided, c); len(a.undecided) <= maxFindings {
 			return
 		}

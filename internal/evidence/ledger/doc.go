@@ -46,8 +46,9 @@
 //   - A finding is a reason for an assertion to fail. It is uncertain if it depends on an ambiguous
 //     reader or on missing evidence. An uncertain finding fails the assertion too.
 //   - A skip is a fetch past records that the group has neither received nor committed.
+//     It is provisional if it may come from a leftover fetcher. See leftover.go.
 //   - A commit is unsafe if it can lose or repeat records. Its witnesses are the readers that had
-//     reached its offset, and one own witness makes it safe.
+//     reached its offset, and one own witness makes it safe. rejected_commits.go has an exception.
 //   - A zombie is a former owner that commits in a transaction without a member ID. See zombies.go.
 //   - A lapse is a commit that passes over records that no handler has reported.
 //   - A repeat is a record that handlers have reported more than once.

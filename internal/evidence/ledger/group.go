@@ -22,6 +22,7 @@ type Group struct {
 
 	accounts map[TopicPartition]*account
 	levels   *seenLevels
+	rejected rejectedCommits
 	doubles  findings
 	// skips and commits are the findings of closed accounts.
 	skips, commits findings

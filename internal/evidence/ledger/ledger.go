@@ -21,6 +21,7 @@ const (
 	maxSpans             = 1024 // disjoint offset ranges in one set
 	maxDeletedGroups     = 1024 // deleted groups whose findings are kept
 	maxDeletedPartitions = 4096 // deleted partitions that a group is known to have read
+	maxRejectedCommits   = 1024 // commits of one group that their clients may send again
 	maxRecent            = 16   // entries in the short lists of clients, connections and transactions
 )
 

@@ -25,6 +25,8 @@ type reader struct {
 	// discard such a response, so it counts as sent only if the next fetch continues from it.
 	late response
 
+	leftover leftover
+
 	start int64 // the lowest offset that it has fetched from for an owner, or noStart
 	next  int64 // the highest offset at which its next fetch continues without a jump
 	reach int64 // the highest offset that it has fetched from or been sent up to
@@ -187,6 +189,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.reach = max(r.reach, f.Next)
 
 	owns := a.owner != nil && a.owner.client == f.Client && !r.otherProcess()
+	endsLeftover := r.leftover.follow(f, owns)
 	if !owns || f.Arrived.Before(a.owner.since) {
 		// A request from before the assignment says nothing about the owner's position.
 		out.Again = out.Again || a.owner != nil && a.owner.client == f.Client
@@ -233,7 +236,10 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	if a.reset.due {
 		r.followReset(f.Offset, first)
 	}
-	if first || f.Offset > r.next {
+	// The position that follows a leftover fetcher is the owner's real one, and is checked instead.
+	withdrawn := endsLeftover && r.withdrawLeftoverSkips()
+	out.Positioned = out.Positioned || withdrawn
+	if first || withdrawn || f.Offset > r.next {
 		if !startsAtCommit {
 			a.confirmAll(f.Offset, a.owner)
 		}

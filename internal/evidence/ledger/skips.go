@@ -17,6 +17,7 @@ type skip struct {
 	change    offsetChange
 	beyondEnd bool // the committed offset was beyond the log end
 	toEnd     bool // offset was the log end
+	leftover  bool // see mayBeLeftover
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
 }
@@ -45,6 +46,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 	}
 	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit, change: a.causes.change}
 	s.beyondEnd, s.toEnd = a.committed > log.Bounds().To, offset == log.Bounds().To
+	s.leftover = r.mayBeLeftover()
 	for _, gap := range gaps {
 		found := false
 		for records := range log.Records(gap) {
@@ -86,6 +88,13 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		return f, false
 	}
 	f = Finding{At: s.at, Client: s.reader.src.client.Name, Uncertain: true}
+	if a.isProvisional(s) {
+		f.Pending, a.watched = true, true
+		f.Text = fmt.Sprintf("%s of %s may be skipped; cannot check: the owner fetches from %d on, but its client "+
+			"reached that offset while it did not own the partition, and may not have found its position yet",
+			unproven, a.label(), s.offset)
+		return f, true
+	}
 	missing := a.withoutSent(unproven.minus(a.sent).minus(s.reader.sent), own)
 	if len(missing) == 0 {
 		f.Pending = a.mayConfirm(unproven)

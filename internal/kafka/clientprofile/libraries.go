@@ -51,6 +51,12 @@ const (
 	// CommitsRecordEpoch means that the leader epoch of a commit is that of the record before its offset.
 	// sarama repeats the epoch of the commit at which it started.
 	CommitsRecordEpoch
+	// RepeatsRejectedCommits means that it sends a commit again after a coordinator's error, with its
+	// old offsets, even if a newer commit has succeeded in between.
+	RepeatsRejectedCommits
+	// FetchesLostPartitions means that it can go on fetching a partition that it lost during a
+	// ListOffsets request. The application gets none of those records.
+	FetchesLostPartitions
 	// alwaysFetchesAgain means that the library has no call for a single fetch.
 	alwaysFetchesAgain
 	// asksForSessionByDefault means that even a single fetch asks for a fetch session.
@@ -104,6 +110,8 @@ var Libraries = []Library{
 		{LosesAssignmentOnTimeout, "TestScripts/consumer/shortcut_resend_assignment"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResult"},
 		{CommitsRecordEpoch, "TestLibrdkafkaCommitsATruncatedRecord"},
+		{RepeatsRejectedCommits, "TestLibrdkafkaRepeatsARejectedCommit"},
+		{FetchesLostPartitions, "TestLibrdkafkaFetchesALostPartition"},
 	}},
 	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},

@@ -1,0 +1,88 @@
+package ledger
+
+import (
+	"encoding/binary"
+	"hash/fnv"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/model"
+)
+
+// This file recognizes a commit that librdkafka sends again after a coordinator's error. A newer
+// commit can succeed in between, so the old one moves the offset backwards until the client's next
+// commit restores it. The application can neither see nor prevent that.
+
+// CommitID identifies the member and all offsets of an OffsetCommit request.
+type CommitID uint64
+
+// IdentifyCommit returns the ID of a request. Any goroutine may call it.
+func IdentifyCommit(req *kmsg.OffsetCommitRequest) CommitID {
+	appendName := func(b []byte, name string) []byte {
+		return append(binary.AppendUvarint(b, uint64(len(name))), name...)
+	}
+	b := appendName(nil, req.MemberID)
+	for _, t := range req.Topics {
+		b = append(appendName(b, t.Topic), t.TopicID[:]...)
+		b = binary.AppendUvarint(b, uint64(len(t.Partitions)))
+		for _, p := range t.Partitions {
+			b = binary.AppendVarint(binary.AppendVarint(b, int64(p.Partition)), p.Offset)
+		}
+	}
+	hash := fnv.New64a()
+	hash.Write(b)
+	return CommitID(hash.Sum64())
+}
+
+// rejectedCommits has a group's commits that their clients may send again.
+type rejectedCommits struct {
+	ids []CommitID // one for each rejection, oldest first
+
+	// These fields describe the latest OffsetCommit request.
+	member  string // its member if the request repeats a rejected one, otherwise ""
+	current CommitID
+	used    bool // it has moved an offset backwards
+}
+
+// CommitRejected records that a commit has failed with a coordinator's error, and that its client
+// repeats such commits by itself.
+func (g *Group) CommitRejected(id CommitID) {
+	r := &g.rejected
+	if len(r.ids) == maxRejectedCommits {
+		r.ids = r.ids[1:]
+	}
+	r.ids = append(r.ids, id)
+}
+
+// CommitRequested must be called before the events of an OffsetCommit request are applied.
+func (g *Group) CommitRequested(req *kmsg.OffsetCommitRequest) {
+	r := &g.rejected
+	r.member, r.used = "", false
+	if len(r.ids) == 0 {
+		return
+	}
+	if id := IdentifyCommit(req); slices.Contains(r.ids, id) {
+		r.member, r.current = req.MemberID, id
+	}
+}
+
+// explains reports whether a commit that moves an offset backwards repeats a rejected one. Each
+// rejection explains one such request. Other requests do not use it up, because the client's next
+// automatic commit can have the same offsets.
+func (r *rejectedCommits) explains(e *model.Event) bool {
+	if e.Kind != model.EventCommitted || r.member == "" || e.Member != r.member {
+		return false
+	}
+	if i := slices.Index(r.ids, r.current); i >= 0 && !r.used {
+		r.ids, r.used = slices.Delete(r.ids, i, i+1), true
+	}
+	return true
+}
+
+// dropRestored forgets the repeated commits whose effect a commit of offset undoes.
+func (a *account) dropRestored(offset int64) {
+	a.undecided = slices.DeleteFunc(a.undecided, func(c *commit) bool {
+		return c.restoredBy > 0 && offset >= c.restoredBy
+	})
+}
