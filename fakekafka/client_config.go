@@ -51,8 +51,9 @@ type ClientConfig struct {
 	// is nil on a real cluster.
 	Polled func(group, topic string, partition int32, offset int64)
 
-	k     *Cluster
-	caPEM string
+	k       *Cluster
+	process string // its name, or "" for a client outside a supervised process
+	caPEM   string
 }
 
 // ClientOption is an option of [Cluster.ClientConfig] and of the client adapters.
@@ -70,7 +71,8 @@ func AsUser(name string) ClientOption {
 	return func(o *clientOptions) { o.user, o.named = name, true }
 }
 
-// KeepTimers leaves the client's timers as the application or the library sets them.
+// KeepTimers leaves the client's timers as the application or the library sets them. Pass it if a rule
+// delays librdkafka's automatic commits, or to check Java's under KIP-848 with [Group.RequireHandled].
 func KeepTimers() ClientOption {
 	return func(o *clientOptions) { o.keepTimers = true }
 }
@@ -91,6 +93,7 @@ func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConf
 	k := p.app.k
 	k.helper.Helper()
 	c := k.clientConfig(ClientConfig{Addrs: p.Addrs(), ClientID: clientID, Dial: p.DialContext}, opts)
+	c.process = p.app.name
 	if c.ShortTimers && k.core.Options.Search != nil {
 		k.core.Options.Search.ShortTimers(p)
 	}

@@ -1,6 +1,7 @@
 package fakekafka
 
 import (
+	"cmp"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -8,7 +9,9 @@ import (
 	"maps"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/security/jaas"
 )
 
@@ -21,6 +24,7 @@ func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 		c.k.helper.Helper()
 	}
 	p := c.properties("Librdkafka", app)
+	defer c.noteAutoCommits(app, p)
 	delete(p, "metadata.broker.list") // an alias of bootstrap.servers
 	if c.TLS != nil {
 		p["ssl.ca.pem"] = c.caPEM
@@ -58,6 +62,7 @@ func (c ClientConfig) Java(app map[string]string) map[string]string {
 		c.k.helper.Helper()
 	}
 	p := c.properties("Java", app)
+	defer c.noteAutoCommits(app, p)
 	if c.TLS != nil {
 		p["ssl.truststore.type"], p["ssl.truststore.certificates"] = "PEM", c.caPEM
 		if cert, key := c.clientPEM(); cert != "" {
@@ -76,6 +81,12 @@ func (c ClientConfig) Java(app map[string]string) map[string]string {
 	}
 	return p
 }
+
+// The setting for the interval of automatic commits, and the value that the adapters give it.
+const (
+	autoCommitInterval    = "auto.commit.interval.ms"
+	shortAutoCommitMillis = 10
+)
 
 type properties map[string]string
 
@@ -105,10 +116,26 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 }
 
 func (p properties) setGroupTimers() {
-	p.shorten("auto.commit.interval.ms", 10)
-	if !strings.EqualFold(p["group.protocol"], "consumer") {
+	p.shorten(autoCommitInterval, shortAutoCommitMillis)
+	if !p.usesKIP848() {
 		p.shorten("heartbeat.interval.ms", 10)
 	}
+}
+
+func (p properties) usesKIP848() bool { return strings.EqualFold(p["group.protocol"], "consumer") }
+
+// noteAutoCommits records whether the final properties shorten the interval of a consumer's automatic
+// commits, so that a failure can name it.
+func (c ClientConfig) noteAutoCommits(app map[string]string, p properties) {
+	if c.k == nil || c.k.IsReal() || app["group.id"] == "" {
+		return
+	}
+	enabled, err := strconv.ParseBool(strings.TrimSpace(cmp.Or(app["enable.auto.commit"], "true")))
+	var commits journal.AutoCommit
+	if err == nil && enabled && p[autoCommitInterval] != app[autoCommitInterval] {
+		commits = journal.AutoCommit{Interval: shortAutoCommitMillis * time.Millisecond, KIP848: p.usesKIP848()}
+	}
+	c.k.embeddedNow().Journal.AutoCommits.Set(app["group.id"], cmp.Or(c.process, c.ClientID), commits)
 }
 
 // shorten sets a timer, unless the application's value is lower or is not a number. Zero can have a

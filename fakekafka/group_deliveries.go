@@ -156,7 +156,8 @@ func (g *Group) findingsError(wanted, found string, all []ledger.Finding) error 
 		found = "the result is unknown"
 	}
 	text := strings.Join(few(g.findingTexts(all), "findings"), "\n    ")
-	return g.wrapError(fmt.Errorf("%s; %s: %s", wanted, found, text))
+	hints := g.k.diagnose().Group(g.id).EarlyCommitHints(all)
+	return g.wrapError(fmt.Errorf("%s; %s: %s", wanted, found, text), hints...)
 }
 
 func (g *Group) findingTexts(all []ledger.Finding) []string {

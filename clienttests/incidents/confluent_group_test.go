@@ -108,3 +108,67 @@ func TestLibrdkafkaFetchesALostPartition(t *testing.T) {
 	g.AwaitLag(t, 0)
 	require.NotContains(t, g.Timeline(), "skipped")
 }
+
+// lagFailure returns the message of a wait for the group's lag that gets no time, or "".
+func lagFailure(g *fk.Group) string {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	if err := g.LagAtMost(ctx, 0); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+func TestLibrdkafkaAbandonsAFailedOffsetFetch(t *testing.T) {
+	t.Parallel()
+	t.Run("fault before the request", func(t *testing.T) {
+		t.Parallel()
+		k, g := startOrders(t)
+		k.Topic("orders").Produce(fk.V("unread"))
+		lookup := k.On(fk.OffsetFetch).Times(1).Hold()
+		startLibrdkafka(k, "a")
+		lookup.Await(t)
+		g.MoveCoordinator(3 - g.Coordinator())
+		lookup.Release()
+		eventually(t, func() bool { return strings.Contains(lagFailure(g), "call AwaitFetching before a fault") })
+		time.Sleep(time.Second) // outlasts retry.backoff.max.ms
+		require.Equal(t, 1, k.Requests(fk.OffsetFetch).Count())
+	})
+	t.Run("fault after AwaitFetching", func(t *testing.T) {
+		t.Parallel()
+		k, g := startOrders(t)
+		startLibrdkafka(k, "a")
+		g.AwaitFetching(t)
+		g.MoveCoordinator(3 - g.Coordinator())
+		k.Topic("orders").Produce(fk.V("read"))
+		g.AwaitLag(t, 0)
+	})
+}
+
+func TestLibrdkafkaPilesUpSlowCommits(t *testing.T) {
+	t.Parallel()
+	startSlow := func(t *testing.T, opts ...fk.ClientOption) (*fk.Cluster, *fk.Group, *fk.FaultRule) {
+		t.Parallel()
+		k, g := startOrders(t)
+		startLibrdkafka(k, "a", opts...)
+		g.AwaitFetching(t)
+		slow := k.On(fk.OffsetCommit).Delay(200 * time.Millisecond)
+		k.Topic("orders").Produce(fk.V("first"))
+		return k, g, slow
+	}
+	t.Run("adapter", func(t *testing.T) {
+		k, g, slow := startSlow(t)
+		defer slow.Remove()
+		slow.AwaitCount(t, 2) // for one record
+		eventually(t, func() bool {
+			k.Topic("orders").Produce(fk.V("next"))
+			return strings.Contains(lagFailure(g), "pass fakekafka.KeepTimers()")
+		})
+	})
+	t.Run("KeepTimers", func(t *testing.T) {
+		k, g, _ := startSlow(t, fk.KeepTimers())
+		g.AwaitLag(t, 0)
+		k.Topic("orders").Produce(fk.V("next"))
+		g.AwaitLag(t, 0)
+	})
+}

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
@@ -41,6 +42,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * close NAME
  * remain NAME                     it closes with REMAIN_IN_GROUP
  * flush NAME                      done follows all earlier output, whatever the consumer is doing
+ * handled NAME                    its handler returns, if the setting test.await.handled makes it wait after each record
  * </pre>
  *
  * The setting test.callback.ms makes the assigned and revoked callbacks take that long. With transactional.id, the member copies
@@ -62,6 +64,8 @@ public final class Members {
                 new Thread(m, f[1]).start();
             } else if (f[0].equals("flush")) {
                 tell("done", f[1], f[0]);
+            } else if (f[0].equals("handled")) {
+                MEMBERS.get(f[1]).handled.release();
             } else {
                 MEMBERS.get(f[1]).command(f[0]);
             }
@@ -83,6 +87,7 @@ public final class Members {
         private final long callbackMillis;
         private final Map<String, Object> conf = new HashMap<>();
         private final LinkedBlockingQueue<String> commands = new LinkedBlockingQueue<>();
+        private final Semaphore handled = new Semaphore(0);
         private volatile KafkaConsumer<String, String> consumer;
 
         Member(String[] f) {
@@ -158,6 +163,9 @@ public final class Members {
                         ConsumerRecords<String, String> records = c.poll(Duration.ofMillis(500));
                         for (ConsumerRecord<String, String> r : records) {
                             tell("record", name, r.value());
+                            if (conf.containsKey("test.await.handled")) {
+                                handled.acquire();
+                            }
                         }
                         if (p != null && !records.isEmpty()) {
                             invoice(p, records);

@@ -3,10 +3,13 @@ package fault
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // HasBacklog reports whether a request that q selects could be waiting, unread, behind one that a hold
@@ -15,6 +18,18 @@ import (
 func (in *Injector) HasBacklog(q journal.RequestQuery) bool {
 	q.Key = protocol.AnyKey
 	return slices.ContainsFunc(in.Servers.Connections(), func(c *transport.Conn) bool { return c.Blocked.Load() != 0 && c.Requests.Has(q) })
+}
+
+// RepeatedDelay returns the longest delay of the active rules that select the requests of an API from
+// a group's client, and have delayed more than one request. It returns 0 if there is none.
+func (in *Injector) RepeatedDelay(key wire.Key, group, client string, broker int32) (longest time.Duration) {
+	for _, r := range in.rules.all() {
+		isForGroup := (r.Group == "" || r.Group == group) && strings.HasPrefix(group, r.Scope.prefix())
+		if isForGroup && r.selectsHeader(key, client, broker) && !r.spent() && r.Acted() > 1 {
+			longest = max(longest, r.Action.Delay)
+		}
+	}
+	return longest
 }
 
 // Senders returns a query for the requests of the clients that a rule selects.

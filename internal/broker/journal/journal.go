@@ -23,6 +23,7 @@ type Journal struct {
 	WantedTopics WantedTopics
 	AutoCreated  TopicLookups // topics that a client's request created
 	Retries      Retries
+	AutoCommits  AutoCommits
 	OnChange     func() // if set, it is called for each event that is not routine
 
 	logs  sync.Mutex // guards live and the moves to ended, so that no request is counted twice

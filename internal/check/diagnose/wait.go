@@ -167,6 +167,8 @@ func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
 		g.silentMembers(w),
 		g.badSubscriptions(),
 		g.duplicateInstances(),
+		g.abandonedOffsetFetches(),
+		g.piledUpCommits(),
 	}
 	switch {
 	case w.For != Members:

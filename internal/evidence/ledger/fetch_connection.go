@@ -26,6 +26,25 @@ func (g *Group) FetchedUntilClose(memberID string, since time.Time) bool {
 	})
 }
 
+// UnfetchedSince returns the partitions that a member has owned since before a time on the broker's
+// clock, and has not fetched since it got them.
+func (g *Group) UnfetchedSince(memberID string, at time.Time) map[string][]int32 {
+	unfetched := map[string][]int32{}
+	for _, tp := range sortedPartitions(g.accounts) {
+		if g.accounts[tp].isUnfetchedSince(memberID, at) {
+			unfetched[tp.Topic] = append(unfetched[tp.Topic], tp.Partition)
+		}
+	}
+	return unfetched
+}
+
+func (a *account) isUnfetchedSince(memberID string, at time.Time) bool {
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	o := a.owner
+	return o != nil && o.member == memberID && !o.at.After(at) && *a.ownerStart == noStart
+}
+
 // hasReader reports whether one of a member's readers matches.
 func (g *Group) hasReader(memberID string, matches func(*reader) bool) bool {
 	isMembers := func(r *reader) bool {

@@ -21,6 +21,8 @@ type Finding struct {
 	Pending bool
 	// Repeat means that handlers have reported the records more than once.
 	Repeat bool
+	// HandledLate means that handlers have reported all of a commit's records, but some only after it.
+	HandledLate bool
 	// AtLatest means that a group without a commit skipped records by starting at the log end.
 	AtLatest bool
 }

@@ -212,6 +212,7 @@ func (h *handlerReports) findings() (all []Finding) {
 			parts = append(parts, "further records not handled before the commit")
 		}
 		f := l.Finding
+		f.HandledLate = len(never) == 0
 		if f.Text += ": " + strings.Join(parts, "; "); !l.more && l.records.end() <= l.sure {
 			f.Uncertain, f.Text = true, f.Text+"; the group may have started after them: "+l.doubt
 		}

@@ -57,6 +57,15 @@ const (
 	// FetchesLostPartitions means that it can go on fetching a partition that it lost during a
 	// ListOffsets request. The application gets none of those records.
 	FetchesLostPartitions
+	// AbandonsOffsetFetch means that it does not repeat an OffsetFetch request that fails with
+	// NOT_COORDINATOR or COORDINATOR_NOT_AVAILABLE, and so does not read those partitions.
+	AbandonsOffsetFetch
+	// OverlapsCommits means that it sends an automatic commit at every interval, even if earlier ones
+	// have no response yet.
+	OverlapsCommits
+	// CommitsDuringPoll means that under KIP-848, an automatic commit can include the records that the
+	// current poll returns.
+	CommitsDuringPoll
 	// alwaysFetchesAgain means that the library has no call for a single fetch.
 	alwaysFetchesAgain
 	// asksForSessionByDefault means that even a single fetch asks for a fetch session.
@@ -103,6 +112,7 @@ var Libraries = []Library{
 		{SkipsAssignments, "TestShortcutsChangeNoCallbackInJava"}, // with -all-callbacks
 		{SkipsAssignments, "TestScripts/consumer/shortcut_delayed_target"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResultInJava"},
+		{CommitsDuringPoll, "TestJavaCommitsBeforeItsHandlerUnderKIP848"},
 		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
 	{"librdkafka and its bindings", "2.14.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
@@ -112,6 +122,8 @@ var Libraries = []Library{
 		{CommitsRecordEpoch, "TestLibrdkafkaCommitsATruncatedRecord"},
 		{RepeatsRejectedCommits, "TestLibrdkafkaRepeatsARejectedCommit"},
 		{FetchesLostPartitions, "TestLibrdkafkaFetchesALostPartition"},
+		{AbandonsOffsetFetch, "TestLibrdkafkaAbandonsAFailedOffsetFetch"},
+		{OverlapsCommits, "TestLibrdkafkaPilesUpSlowCommits"},
 	}},
 	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},
