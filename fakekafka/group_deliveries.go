@@ -83,7 +83,7 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 // another. A library's default client ID proves nothing. Such a commit is safe if the owner then
 // starts after its records.
 //
-// librdkafka sends a commit again after a coordinator's error, even if a newer one has succeeded. One
+// librdkafka sends a commit again after a coordinator's error, even if a newer one has succeeded. A
 // repeat with identical offsets is no longer reported once a later commit has restored the offset.
 //
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can

@@ -111,7 +111,7 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 			return nil
 		}
 		c := unsafe(", backwards from offset %d", a.committed)
-		if g.rejected.explains(e) {
+		if g.rejected.isRepeatedBy(e) {
 			c.restoredBy = base
 			c.Text += "; it repeats a commit that the coordinator had rejected, and no later commit has restored the offset"
 		}

@@ -35,20 +35,21 @@ func IdentifyCommit(req *kmsg.OffsetCommitRequest) CommitID {
 	return CommitID(hash.Sum64())
 }
 
-// rejectedCommits has a group's commits that their clients may send again.
+// rejectedCommits has a group's commits that their clients may send again. One can arrive several
+// times, because the client also queues equal commits while it looks for the coordinator.
 type rejectedCommits struct {
-	ids []CommitID // one for each rejection, oldest first
-
-	// These fields describe the latest OffsetCommit request.
-	member  string // its member if the request repeats a rejected one, otherwise ""
-	current CommitID
-	used    bool // it has moved an offset backwards
+	ids []CommitID // oldest first
+	// repeater is the member of the latest OffsetCommit request if that is among ids, otherwise "".
+	repeater string
 }
 
 // CommitRejected records that a commit has failed with a coordinator's error, and that its client
 // repeats such commits by itself.
 func (g *Group) CommitRejected(id CommitID) {
 	r := &g.rejected
+	if slices.Contains(r.ids, id) {
+		return
+	}
 	if len(r.ids) == maxRejectedCommits {
 		r.ids = r.ids[1:]
 	}
@@ -58,26 +59,15 @@ func (g *Group) CommitRejected(id CommitID) {
 // CommitRequested must be called before the events of an OffsetCommit request are applied.
 func (g *Group) CommitRequested(req *kmsg.OffsetCommitRequest) {
 	r := &g.rejected
-	r.member, r.used = "", false
-	if len(r.ids) == 0 {
-		return
-	}
-	if id := IdentifyCommit(req); slices.Contains(r.ids, id) {
-		r.member, r.current = req.MemberID, id
+	r.repeater = ""
+	if len(r.ids) > 0 && slices.Contains(r.ids, IdentifyCommit(req)) {
+		r.repeater = req.MemberID
 	}
 }
 
-// explains reports whether a commit that moves an offset backwards repeats a rejected one. Each
-// rejection explains one such request. Other requests do not use it up, because the client's next
-// automatic commit can have the same offsets.
-func (r *rejectedCommits) explains(e *model.Event) bool {
-	if e.Kind != model.EventCommitted || r.member == "" || e.Member != r.member {
-		return false
-	}
-	if i := slices.Index(r.ids, r.current); i >= 0 && !r.used {
-		r.ids, r.used = slices.Delete(r.ids, i, i+1), true
-	}
-	return true
+// isRepeatedBy reports whether an event belongs to a request that repeats a rejected one.
+func (r *rejectedCommits) isRepeatedBy(e *model.Event) bool {
+	return e.Kind == model.EventCommitted && r.repeater != "" && e.Member == r.repeater
 }
 
 // dropRestored forgets the repeated commits whose effect a commit of offset undoes.

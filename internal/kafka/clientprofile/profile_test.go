@@ -12,8 +12,9 @@ import (
 func TestTraitsOfSoftware(t *testing.T) {
 	const (
 		other = RandomMemberID | IncrementalCallbacks
-		java  = other | SkipsAssignments | CommitsRecordEpoch | alwaysFetchesAgain
-		rd    = other | NeedsKafkaInterval | LosesAssignmentOnTimeout | CommitsRecordEpoch | alwaysFetchesAgain
+		java  = other | SkipsAssignments | CommitsRecordEpoch | CommitsDuringPoll | alwaysFetchesAgain
+		rd    = other | NeedsKafkaInterval | LosesAssignmentOnTimeout | CommitsRecordEpoch | alwaysFetchesAgain |
+			RepeatsRejectedCommits | FetchesLostPartitions | AbandonsOffsetFetch | OverlapsCommits
 	)
 	for _, c := range []struct {
 		name, version string
