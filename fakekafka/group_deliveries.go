@@ -46,24 +46,30 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 		g.requireNoRecords(tb, "every record to be offered to a member", g.k.embedded().Shares.Skipped)
 		return
 	}
-	g.awaitEvidence(tb)
-	fatalIfError(tb, g.checkNoFindings("wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped))
+	read := (*ledger.Group).Skipped
+	if g.awaitEvidence(tb) {
+		// A second read could find a new entry that the owner's next fetch would remove.
+		read = func(*ledger.Group) []ledger.Finding { return nil }
+	}
+	fatalIfError(tb, g.checkNoFindings("wanted every record to be offered to an owner", "skipped were", read))
 }
 
 // awaitEvidence waits, within the reaction limit, while the result depends on the owner's next
-// fetch.
-func (g *Group) awaitEvidence(tb testing.TB) {
+// fetch. It reports whether the wait has ended without a finding.
+func (g *Group) awaitEvidence(tb testing.TB) (isClear bool) {
 	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
 	defer cancel()
 	if limit := core.RemoteOf(tb).Limit; limit != nil {
 		defer context.AfterFunc(limit, cancel)()
 	}
 	// After an error, the findings say what is missing.
-	_ = g.k.until(ctx, "the owner's next fetch", func() (bool, string) {
+	err := g.k.until(ctx, "the owner's next fetch", func() (bool, string) {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
 		all := lg.Only(g.topics()).Skipped()
-		return len(all) == 0 || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending }), ""
+		isClear = len(all) == 0
+		return isClear || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending }), ""
 	})
+	return err == nil && isClear
 }
 
 // UnsafeCommits describes each accepted commit in which a member committed
