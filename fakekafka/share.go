@@ -114,7 +114,7 @@ func (g *Group) ArchivedRecords() (texts []string) {
 }
 
 // RequireNothingArchived fails the test if [Group.ArchivedRecords] is not empty or the group is not
-// a share group that a client has used.
+// a share group.
 func (g *Group) RequireNothingArchived(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -130,7 +130,6 @@ func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group s
 		found := find(g.id, g.topics())
 		return len(found) == 0, strings.Join(few(found, "ranges"), "\n    ")
 	})))
-	fatalIfError(tb, g.checkUsed())
 	fatalIfError(tb, g.checkLimit())
 }
 

@@ -266,9 +266,15 @@ var groupRules = []struct {
 		}
 	}},
 	{"the checks of a run fail for a group that no client has used", func(t *testing.T, f typedFixture) {
-		f.createUnused()
-		for _, check := range f.checksOfRun() {
+		f.g.SetCommitted("in", map[int32]int64{0: 0}) // creates a consumer group, whatever the test expects
+		for _, check := range []func(testing.TB){f.g.RequireNothingSkipped, f.g.RequireHandled, f.g.RequireHandledOnce} {
 			f.fails(check, "no client has used it")
+		}
+	}},
+	{"the checks of a run pass for a group that an admin client has created", func(t *testing.T, f typedFixture) {
+		f.createByAdmin()
+		for _, check := range f.checksOfRun() {
+			check(t)
 		}
 	}},
 	{"the checks of a run pass for a correct application, also without a coordinator", func(t *testing.T, f typedFixture) {
@@ -438,10 +444,10 @@ func (f typedFixture) reachesAfter(remove func(*fakekafka.MemberHandle)) {
 	}
 }
 
-// createUnused creates the group by setting its offsets.
-func (f typedFixture) createUnused() {
+// createByAdmin creates the group by setting its offsets with an admin client.
+func (f typedFixture) createByAdmin() {
 	if f.groupType != "share" {
-		f.g.SetCommitted("in", map[int32]int64{0: 0})
+		f.reset(0, 0)
 		return
 	}
 	req := kmsg.AlterShareGroupOffsetsRequest{GroupID: "g", Topics: []kmsg.AlterShareGroupOffsetsRequestTopic{

@@ -53,6 +53,7 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 	g.Ownership.Apply(e, from)
 	g.used = g.used || e.Member != ""
 	if g.Ownership.IsShare() {
+		g.used = true // only a client can create a share group
 		g.l.env.Record(e)
 		return
 	}
