@@ -372,7 +372,7 @@ func (f typedFixture) member(id string, opts ...kgo.Opt) *kgo.Client {
 	return f.client(id, f.memberOptions(opts)...)
 }
 
-// run starts an instance with one member. It keeps franz-go's fetch wait of 5 s.
+// run starts an instance with one member. It keeps franz-go's default fetch wait.
 func (f typedFixture) run(name string, handle recordHandler, opts ...kgo.Opt) *fakekafka.App {
 	return f.k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
 		defer time.Sleep(10 * time.Millisecond) // a service has more to close than its client

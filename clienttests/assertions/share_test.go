@@ -4,6 +4,7 @@ package assertions
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -268,6 +269,33 @@ func TestFetchFromBeforeARejoinDelaysAwaitFetchingOnlyForAWhile(t *testing.T) {
 		f.g.Member("a").Evict()
 		f.g.AwaitFetching(t)
 		require.Contains(t, f.k.Timeline(), "a has joined again, and its earlier fetch has not ended")
+	})
+}
+
+// The partitions have different leaders, so the member fetches its new one while its old fetch waits.
+func TestAwaitFetchingWaitsForAnOldFetchOfAPartitionThatHasMoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := typedFixture{start(t, 2, fakekafka.Brokers(2), fakekafka.InMemoryNetwork()), "share"}
+		producer := f.client("p", kgo.RecordPartitioner(kgo.ManualPartitioner()))
+		process := func(offset int64) {
+			f.g.AwaitFetching(t)
+			require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: "in", Partition: 1}).FirstErr())
+			f.g.AwaitAcknowledged(t, "in", 1, offset)
+			f.g.RequireDeliveryCount(t, "in", 1, offset, 1)
+		}
+		wait := kgo.FetchMaxWait(5 * time.Second)
+		f.start(finish, wait)
+		f.run("b", finish, wait)
+		f.g.AwaitAssignment(t, fakekafka.Assignment{"a": {"in": {1}}, "b": {"in": {0}}})
+		process(0) // a's next fetch begins now
+
+		a := f.g.Member("a")
+		a.Pause(fakekafka.GroupTraffic)
+		a.Evict()
+		f.g.AwaitAssignment(t, fakekafka.Assignment{"b": {"in": {0, 1}}})
+		a.Resume()
+		f.g.AwaitAssignment(t, fakekafka.Assignment{"a": {"in": {0}}, "b": {"in": {1}}})
+		process(1)
 	})
 }
 

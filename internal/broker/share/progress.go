@@ -9,17 +9,23 @@ import (
 // This file reports the work that a group has in progress. Its functions run on the loop.
 
 // Fetching reports whether a member's share session reads a partition and is still in use. It needs
-// no ledger.Instant, because a session adds a partition only after a turn of the loop. joined is when
-// the member last joined. isDoubtful means that the client may have abandoned the session then.
-func (m *Manager) Fetching(group, member, topic string, index int32, since, joined ledger.Stamp) (ok, isDoubtful bool) {
+// no ledger.Instant, because a session adds a partition only after a turn of the loop. doubtful lists
+// the members that read the partition in a session that their clients may have abandoned. The
+// partition need not be assigned to them any more.
+func (m *Manager) Fetching(group, member, topic string, index int32, since ledger.Stamp) (ok bool, doubtful []string) {
+	past := m.ownershipOf(group)
 	m.inspect(group, topic, index, func(p *partition, _ metadata.Locked) {
 		for t := range p.readers {
-			if t.s.member == member && t.s.activity.Since(since) && !isGone(t.s.conn) {
-				ok, isDoubtful = true, isDoubtful || t.s.mayBeAbandoned(joined)
+			isOwn, isDoubtful := t.s.member == member, t.s.mayBeAbandoned(past.ShareJoinedAt(t.s.member))
+			if (isOwn || isDoubtful) && t.s.activity.Since(since) && !isGone(t.s.conn) {
+				ok = ok || isOwn
+				if isDoubtful {
+					doubtful = append(doubtful, t.s.member)
+				}
 			}
 		}
 	})
-	return ok, isDoubtful
+	return ok, doubtful
 }
 
 // ReadsCommitted reports whether a group's share.isolation.level is read_committed.

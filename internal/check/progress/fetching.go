@@ -105,21 +105,26 @@ func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition, since led
 	return g.ledger.Fetching(m.ID, tp, since, at)
 }
 
-// fetchesShared is fetches for a share group. A fetch from before the member's latest join delays a
-// wait only for the time to react, because it can last longer than the wait's limit.
+// fetchesShared is fetches for a share group. A fetch from before any member's latest join could lock
+// the next record. It delays a wait only for the time to react, because it can last longer than the
+// wait's limit.
 func (g group) fetchesShared(m groups.MemberState, tp ledger.TopicPartition, since ledger.Stamp) (ok bool, hint string) {
-	joined := g.ledger.Ownership.ShareJoinedAt(m.ID)
-	ok, isDoubtful := g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since, joined)
-	if !isDoubtful || since == (ledger.Stamp{}) { // without a stamp, the caller accepts a fetch of any age
+	ok, doubtful := g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since)
+	if !ok || len(doubtful) == 0 || since == (ledger.Stamp{}) { // without a stamp, the caller accepts a fetch of any age
 		return ok, ""
 	}
-	text := g.label(m) + " has joined again, and its earlier fetch has not ended"
-	if g.mayStillReact(time.Unix(0, joined.Wall)) {
-		return false, text
-	}
-	if !g.notedFetches[m.ID] {
-		g.notedFetches[m.ID] = true
-		g.broker.Journal.NoteTimeLimitIn(g.scope, "a wait continues", g.reactionLimit, text)
+	for _, other := range g.Members {
+		if !slices.Contains(doubtful, other.ID) {
+			continue
+		}
+		text := g.label(other) + " has joined again, and its earlier fetch has not ended"
+		if g.mayStillReact(time.Unix(0, g.ledger.Ownership.ShareJoinedAt(other.ID).Wall)) {
+			return false, text
+		}
+		if !g.notedFetches[other.ID] {
+			g.notedFetches[other.ID] = true
+			g.broker.Journal.NoteTimeLimitIn(g.scope, "a wait continues", g.reactionLimit, text)
+		}
 	}
 	return true, ""
 }
