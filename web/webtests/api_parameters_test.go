@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// testRepeatedParameters repeats each query parameter of each operation in the specification.
+// testRepeatedParameters repeats each query parameter in the specification.
 func testRepeatedParameters(t *testing.T, b *broker) {
 	b.post("groups/g/offsets", `{"to":"earliest","topic":"orders"}`)
 	hold := b.post("faults", `{"api":"DeleteTopics","action":"hold"}`).Get("id").Raw
@@ -21,7 +21,7 @@ func testRepeatedParameters(t *testing.T, b *broker) {
 	for path, item := range specification.Paths.Map() {
 		for method, operation := range item.Operations() {
 			for _, parameter := range slices.Concat(item.Parameters, operation.Parameters) {
-				if parameter.Value.In != openapi3.ParameterInQuery {
+				if parameter.Value.In != openapi3.ParameterInQuery || parameter.Value.Name == "timeout" {
 					continue
 				}
 				name, want := parameter.Value.Name, " once; send one request for each value"
@@ -42,4 +42,8 @@ func testRepeatedParameters(t *testing.T, b *broker) {
 	for _, query := range []string{"lag=&lag=2", "lag=2&lag=2&lag=1"} {
 		require.Contains(t, b.send(400, "GET", "groups/g/check/lag?"+query, ""), "give lag once")
 	}
+
+	// A test's helper may append its default timeout. The first one applies.
+	b.send(200, "GET", "groups/g/wait/lag?max=2&timeout=1m&timeout=1h", "")
+	require.Contains(t, b.send(400, "GET", "groups/g/wait/lag?max=2&timeout=1h&timeout=1m", ""), "at most 10m")
 }

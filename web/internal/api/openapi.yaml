@@ -9,7 +9,8 @@ info:
     Every request other than GET needs `Content-Type: application/json`, even without a body.
     A body has at most 8 MiB. A token is required if one is configured, if the server listens
     beyond loopback, or if the broker requires authentication. Later releases may add fields
-    to responses. A query parameter that is repeated with another value gets the status 400.
+    to responses. A query parameter that is repeated with another value gets the status 400,
+    except that the first `timeout` applies.
 
     A path with `wait/` or `check/` is an assertion. If it fails, the status is 409 and the error has
     the message of the Go API. Any request that does not fit in the command's memory limit gets 409 too.

@@ -87,11 +87,12 @@ func parseQuery(r *http.Request, known ...string) *query {
 }
 
 // checkOneValue accepts a repetition that is empty or equal to the first value, because the route
-// loses nothing by ignoring it.
+// loses nothing by ignoring it. It also accepts a second timeout, because a test's helper may append
+// a default one, and a timeout does not select what an assertion checks.
 func checkOneValue(name string, given []string) error {
 	isOther := func(value string) bool { return value != "" && value != given[0] }
 	switch {
-	case !slices.ContainsFunc(given, isOther):
+	case name == "timeout" || !slices.ContainsFunc(given, isOther):
 		return nil
 	case slices.Contains(listParameters, name):
 		return fmt.Errorf("give %s once, as a comma-separated list", name)
