@@ -170,7 +170,8 @@ class Broker:
     def wait_sessions_reopened(self, *, timeout: Seconds | None = None) -> None:
         """Wait until the clients of all evicted fetch sessions have opened new ones.
 
-        It fails at once if no session was evicted, as with clients that use none.
+        It fails at once if no session was evicted, as with clients that use none. On a
+        shared broker, it also covers the evictions of earlier tests until a reset.
         """
         self._api.wait("wait/sessions-reopened", timeout)
 
