@@ -51,6 +51,7 @@ func (g *Group) fetching(ctx context.Context, settle func()) error {
 //     rebalance, that includes a member that only keeps or loses partitions.
 //   - What a librdkafka callback does after it has called assign or unassign itself.
 //   - The callbacks of a client that is no longer a member, as after an eviction.
+//   - The assigned callback of aiokafka, which fetches before that callback has returned.
 //
 // A client may add a partition only when its current fetch returns, so the wait can take as long as
 // one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].
