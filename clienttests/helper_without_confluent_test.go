@@ -15,6 +15,7 @@ func TestConfluent(t *testing.T) {
 }
 
 func librdkafkaMatrixClients() []matrixClient       { return nil }
+func librdkafkaScriptClients() []matrixClient       { return nil }
 func librdkafkaSlowCallbackClients() []matrixClient { return nil }
 func librdkafkaScenarios() []scenario               { return nil }
 func librdkafkaStoryClients() []storyClient         { return nil }

@@ -39,11 +39,12 @@ type memberSpec struct {
 	opts             []fakekafka.ClientOption
 	transactionalID  string // for launchTransactional
 
-	// These fields are optional, and only the Go clients use them.
+	// These fields are optional, and only the random scripts use them.
 	moreTopics         []string
-	instanceID         string        // kafka-go has no static members
-	session, rebalance time.Duration // the timeouts
-	onRevoke           func()        // kafka-go has no callbacks
+	instanceID         string          // kafka-go has no static members
+	session, rebalance time.Duration   // the timeouts
+	onRevoke           func()          // kafka-go has no callbacks
+	consumer           *scriptConsumer // the application of a native client
 }
 
 func (m memberSpec) topics() []string { return append([]string{m.topic}, m.moreTopics...) }

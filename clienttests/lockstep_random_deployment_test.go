@@ -15,6 +15,7 @@ import (
 
 // deployment is the part of a script that its steps do not change.
 type deployment struct {
+	seed    int
 	client  matrixClient
 	brokers int
 	topics  []string
@@ -27,17 +28,64 @@ type deployment struct {
 	session, rebalance time.Duration // the timeouts
 	revoke             time.Duration // the length of the revoke callback in every second instance
 	latency            time.Duration // of the first broker
+
+	application
+}
+
+// application is the part of a deployment that only the native clients have.
+type application struct {
+	commits        commitStyle
+	bug            twinBug
+	work           time.Duration // for each record
+	marks          bool          // it calls MarkHandled
+	shortTimers    bool          // it takes the adapter's intervals
+	ownIDs         bool          // each member of an instance has a client ID of its own
+	addsPartitions bool          // the script may add partitions, so the clients refresh their metadata often
+}
+
+type commitStyle string
+
+const (
+	autoCommits  commitStyle = "auto"  // the library's defaults
+	asyncCommits commitStyle = "async" // after the handler, with librdkafka's StoreMessage or Java's commitAsync
+	syncCommits  commitStyle = "sync"
+)
+
+// twinBug makes an application the broken twin of a correct one.
+type twinBug string
+
+const (
+	noBug        twinBug = ""
+	startsAtEnd  twinBug = "starts at the end without a commit"
+	seeksToEnd   twinBug = "seeks to the end after a rebalance"
+	dropsRecords twinBug = "drops records"
+	rewinds      twinBug = "commits an old offset"
+)
+
+const librdkafkaLibrary, javaLibrary = "librdkafka", "Java"
+
+const metadataRefresh = time.Second
+
+func (d deployment) library() string { return strings.Fields(d.client.name)[0] }
+func (d deployment) isNative() bool {
+	return d.library() == librdkafkaLibrary || d.library() == javaLibrary
+}
+func (d deployment) usesKIP848() bool { return strings.HasSuffix(d.client.name, "KIP-848") }
+
+func (d deployment) commitsBeforeHandler() bool {
+	return storesBeforeHandler.applies(d) || commitRacesWithPoll.applies(d)
 }
 
 const kip848Client = "franz-go KIP-848"
 
 func choose[T any](random *rand.Rand, list ...T) T { return list[random.IntN(len(list))] }
 
-func drawDeployment(seed int) deployment {
+func drawDeployment(seed int, clients []matrixClient) deployment {
 	random := rand.New(rand.NewPCG(uint64(seed), 1))
 	oneIn := func(n int) bool { return random.IntN(n) == 0 }
 	d := deployment{
-		client:     choose(random, goMatrixClients()...),
+		seed:       seed,
+		client:     choose(random, clients...),
 		brokers:    choose(random, 1, 1, 3),
 		topics:     []string{"orders"},
 		sizes:      choose(random, []int{1}, []int{2}, []int{2}, []int{1, 2, 3}),
@@ -47,6 +95,10 @@ func drawDeployment(seed int) deployment {
 		revoke:     choose(random, 0, 0, 0, 2*time.Second),
 		latency:    choose(random, 0, 0, 0, 5*time.Millisecond),
 	}
+	if d.library() == librdkafkaLibrary { // it rejects a session timeout above its rebalance timeout
+		d.session, d.rebalance = min(d.session, 45*time.Second), max(d.rebalance, time.Minute)
+	}
+	d.supervised = d.supervised || stickyWithRandomIDs.applies(d)
 	if timeoutsEndTogether.applies(d) {
 		d.session = time.Minute
 	}
@@ -58,25 +110,61 @@ func drawDeployment(seed int) deployment {
 	if !d.supervised {
 		d.sizes = []int{1}
 	}
+	if d.isNative() {
+		d.application = drawApplication(random)
+	}
+	if d.bug != noBug {
+		d.topics = d.topics[:1] // see noteSent
+	}
 	return d
 }
 
+func drawApplication(random *rand.Rand) application {
+	a := application{
+		commits:        choose(random, autoCommits, asyncCommits, syncCommits),
+		work:           choose(random, 0, 0, 30*time.Millisecond),
+		marks:          choose(random, false, true),
+		shortTimers:    choose(random, false, false, true), // they take five times the CPU time
+		ownIDs:         choose(random, false, true),
+		addsPartitions: choose(random, false, true),
+	}
+	if random.IntN(6) == 0 {
+		a.bug = choose(random, startsAtEnd, seeksToEnd, seeksToEnd, dropsRecords, rewinds)
+	}
+	switch a.bug {
+	case dropsRecords:
+		a.marks = true
+	case rewinds:
+		a.commits = syncCommits
+	}
+	return a
+}
+
 func (d deployment) String() string {
-	return fmt.Sprintf("%s, static %t, migrates %t, instances %t of %v members, %d brokers, topics %v, session %s, rebalance %s, revoke %s, latency %s",
+	text := fmt.Sprintf("%s, static %t, migrates %t, instances %t of %v members, %d brokers, topics %v, session %s, rebalance %s, revoke %s, latency %s",
 		d.client.name, d.static, d.migrates, d.supervised, d.sizes, d.brokers, d.topics, d.session, d.rebalance, d.revoke, d.latency)
+	if d.isNative() {
+		text += fmt.Sprintf(", %+v", d.application)
+	}
+	return text
 }
 
 // delays stalls clients as a busy machine would. The first run of a script has none.
 type delays struct {
-	mu     sync.Mutex
-	random *rand.Rand
+	mu      sync.Mutex
+	random  *rand.Rand
+	longest time.Duration
 }
 
-func newDelays(seed, run int) *delays {
+func newDelays(d deployment, run int) *delays {
 	if run == 0 {
 		return nil
 	}
-	return &delays{random: rand.New(rand.NewPCG(uint64(seed), uint64(run)<<8))}
+	longest := *longestDelay
+	if d.isNative() { // in real time, the machine adds its own delays
+		longest /= 5
+	}
+	return &delays{random: rand.New(rand.NewPCG(uint64(d.seed), uint64(run)<<8)), longest: longest}
 }
 
 // stall sleeps for a random time. Each of the three orders of magnitude up to the longest is as likely.
@@ -87,7 +175,23 @@ func (d *delays) stall() {
 	d.mu.Lock()
 	share := math.Pow(10, -3*d.random.Float64())
 	d.mu.Unlock()
-	time.Sleep(time.Duration(share * float64(*longestDelay)))
+	time.Sleep(time.Duration(share * float64(d.longest)))
+}
+
+// stallRequests delays the requests of native clients in the broker, because they take no dialer.
+func (r *scriptRun) stallRequests() {
+	for _, api := range []fakekafka.API{
+		fakekafka.Metadata, fakekafka.FindCoordinator, fakekafka.JoinGroup, fakekafka.SyncGroup, fakekafka.LeaveGroup, fakekafka.Heartbeat,
+		fakekafka.ConsumerGroupHeartbeat, fakekafka.OffsetFetch, fakekafka.ListOffsets, fakekafka.OffsetCommit,
+	} {
+		// These requests come every 10 ms, so a delay of each would be longer than their interval.
+		isFrequent := commitsPileUp.applies(r.deployment) && (api == fakekafka.Heartbeat || api == fakekafka.OffsetCommit)
+		r.k.On(api).Optional().Before(func(*fakekafka.Call) {
+			if !isFrequent || rand.N(30) == 0 {
+				r.delays.stall()
+			}
+		})
+	}
 }
 
 // slowTarget gives its clients connections that stall before each write.

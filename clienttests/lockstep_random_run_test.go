@@ -32,6 +32,12 @@ type scriptRun struct {
 	instances map[string]*scriptInstance // those that the test counts as members
 	started   int
 
+	account     *account
+	flow        sync.Mutex // holding it stops the flow of records, and allows changes of the next two fields
+	partitions  map[string]int32
+	nextOffsets map[scriptPartition]int64
+	foundBug    bool
+
 	step                      string
 	firstRow                  int // of the step's timeline
 	rebalances, interruptions int // at the last checkpoint
@@ -52,41 +58,68 @@ type scriptInstance struct {
 	close  func()
 }
 
-// playScript returns the checkpoints of a run.
-func playScript(t *testing.T, seed int, delays *delays) []checkpoint {
+func newScriptRun(t *testing.T, d deployment, delays *delays) *scriptRun {
 	r := &scriptRun{
-		deployment: drawDeployment(seed), t: t, delays: delays,
-		random: rand.New(rand.NewPCG(uint64(seed), 2)), instances: map[string]*scriptInstance{},
+		deployment: d, t: t, delays: delays,
+		random: rand.New(rand.NewPCG(uint64(d.seed), 2)), instances: map[string]*scriptInstance{},
+		account:    &account{records: map[recordPosition]*recordFate{}},
+		partitions: map[string]int32{}, nextOffsets: map[scriptPartition]int64{},
 	}
 	// With the default cap, empty fetches would take most of the CPU time.
 	opts := []fakekafka.Option{fakekafka.Brokers(r.brokers), fakekafka.WaitLimit(time.Minute), fakekafka.MaxFetchWait(2 * time.Second)}
 	for _, topic := range r.topics {
 		opts = append(opts, fakekafka.Topic(topic, matrixPartitions))
+		r.partitions[topic] = matrixPartitions
 	}
 	r.k = fakekafka.Start(t, opts...)
 	r.g = r.k.Group("billing")
 	r.k.Broker(1).Latency(r.latency)
 	r.g.Lockstep()
 	r.g.LeaveTogether()
-	defer func() {
+	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("the run has ended in step %s", r.step)
+			r.account.locked(func() { t.Logf("the run has ended in step %s\n%s", r.step, strings.Join(r.account.notes, "\n")) })
 		}
-	}()
+	})
+	return r
+}
 
-	r.step = "0, begin"
+// play plays the script's steps, and collects the checkpoints.
+func (r *scriptRun) play() {
+	r.beginStep("0, begin")
+	if r.isNative() {
+		r.startFlow()
+		if r.delays != nil {
+			r.stallRequests()
+		}
+	}
 	for range 3 {
 		r.start()
 	}
 	r.settle()
+	if r.bug == seeksToEnd || r.bug == rewinds { // these bugs begin when the group has commits
+		r.withoutFlow(r.catchUp)
+	}
 	for number := 1; number <= stepsOfScript; number++ {
+		if r.isNative() {
+			r.compareBetweenSteps()
+		}
 		step, in := r.drawStep(), r.instances[choose(r.random, slices.Sorted(maps.Keys(r.instances))...)]
-		r.step, r.firstRow = fmt.Sprintf("%d, %s (%s)", number, step.name, in.name), len(r.timelineRows())-1
+		r.beginStep(fmt.Sprintf("%d, %s (%s)", number, step.name, in.name))
 		step.play(r, in)
 		r.settle()
 		r.awaitReconnects()
 	}
-	return r.checkpoints
+	if r.isNative() {
+		r.beginStep(fmt.Sprint(stepsOfScript+1, ", end"))
+		r.foundBug = r.compareAtEnd()
+		r.settle() // it shows a late rebalance
+	}
+}
+
+func (r *scriptRun) beginStep(name string) {
+	r.step, r.firstRow = name, len(r.timelineRows())-1
+	r.note("step " + name)
 }
 
 // start starts a new instance.
@@ -105,7 +138,7 @@ func (r *scriptRun) start() *scriptInstance {
 		return in
 	}
 	in.app = r.k.Go(in.name, func(ctx context.Context, p *fakekafka.Process) error {
-		r.runMembers(ctx, in, slowTarget{p, p.DialContext, r.delays}, in.client.defaultID(0))
+		r.runMembers(ctx, p.Context(), in, slowTarget{p, p.DialContext, r.delays}, in.client.defaultID)
 		return nil
 	})
 	return in
@@ -133,18 +166,24 @@ func (r *scriptRun) startPlain(in *scriptInstance) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	id := in.clientID()
-	running.Go(func() { r.runMembers(ctx, in, slowTarget{r.k, r.k.DialContext, r.delays}, id) })
+	running.Go(func() {
+		r.runMembers(ctx, context.Background(), in, slowTarget{r.k, r.k.DialContext, r.delays}, func(int) string { return id })
+	})
 	in.close = func() { cancel(); running.Wait() }
 	r.t.Cleanup(in.close)
 }
 
-// runMembers runs the members of an instance until ctx ends.
-func (r *scriptRun) runMembers(ctx context.Context, in *scriptInstance, target fakekafka.Target, clientID string) {
+// runMembers runs the members of an instance until ctx ends. A crash also ends alive.
+func (r *scriptRun) runMembers(ctx, alive context.Context, in *scriptInstance, target fakekafka.Target, clientID func(member int) string) {
+	alive, kill := context.WithCancel(alive)
+	defer kill()
+	defer context.AfterFunc(r.t.Context(), kill)()
+
 	var running sync.WaitGroup
 	client := in.client
 	for i := range in.size {
 		spec := memberSpec{
-			id: clientID, group: "billing", topic: r.topics[0], moreTopics: r.topics[1:],
+			id: clientID(i), group: "billing", topic: r.topics[0], moreTopics: r.topics[1:],
 			opts: []fakekafka.ClientOption{fakekafka.KeepTimers()}, session: r.session, rebalance: r.rebalance,
 		}
 		if r.static {
@@ -152,6 +191,15 @@ func (r *scriptRun) runMembers(ctx context.Context, in *scriptInstance, target f
 		}
 		if in.revoke > 0 {
 			spec.onRevoke = func() { time.Sleep(in.revoke); r.delays.stall() }
+		}
+		if r.isNative() {
+			spec.consumer = r.newConsumer(alive, in, i, spec.onRevoke)
+		}
+		if r.shortTimers {
+			spec.opts = nil
+		}
+		if r.ownIDs && r.supervised {
+			spec.id = spec.consumer.name
 		}
 		running.Go(func() {
 			r.delays.stall()
@@ -187,7 +235,8 @@ func (r *scriptRun) settle(absent ...*scriptInstance) {
 			len(r.g.Moved()), interruptions-r.interruptions, faketb.FatalMessage(otherTest{r.t}, r.g.RequireSticky) == "")
 	}
 	r.rebalances, r.interruptions, r.mayAddRebalance = rebalances, interruptions, false
-	r.checkpoints = append(r.checkpoints, checkpoint{r.step, result, strings.Join(r.timelineRows()[r.firstRow:], "\n")})
+	r.note("checkpoint: " + result)
+	r.checkpoints = append(r.checkpoints, checkpoint{r.step, result, r.rowsOfStep()})
 
 	require.NotContains(r.t, owners, noOwner, r.g.Timeline())
 	for _, in := range absent {
@@ -206,8 +255,7 @@ func (r *scriptRun) settle(absent ...*scriptInstance) {
 func (r *scriptRun) requireCorrectClients() {
 	r.t.Helper()
 	r.g.RequireNoDoubleOwner(r.t)
-	r.g.RequireNothingSkipped(r.t)
-	r.g.RequireSafeCommits(r.t)
+	r.requireCorrectDeliveries()
 	require.NotContains(r.t, r.owners(), severalOwners, r.g.Timeline())
 }
 
@@ -215,24 +263,44 @@ const noOwner, severalOwners = "-", "*"
 
 // owners returns one letter for each partition: the name of the instance that owns it.
 func (r *scriptRun) owners() string {
-	owners := slices.Repeat([]string{noOwner}, len(r.topics)*matrixPartitions)
+	all := r.allPartitions()
+	owners := slices.Repeat([]string{noOwner}, len(all))
 	assignment := r.g.Assignment()
 	for _, m := range r.g.State().Members {
 		owned, isNamedByID := assignment[m.ID]
 		if !isNamedByID {
 			owned = assignment[m.ClientID]
 		}
-		for i, topic := range r.topics {
-			for _, p := range owned[topic] {
-				if owner := &owners[i*matrixPartitions+int(p)]; *owner == noOwner {
-					*owner = m.ClientID[:1]
-				} else {
-					*owner = severalOwners
-				}
+		for i, p := range all {
+			if slices.Contains(owned[p.topic], p.index) {
+				owners[i] = addOwner(owners[i], m.ClientID[:1])
 			}
 		}
 	}
 	return strings.Join(owners, "")
+}
+
+// addOwner returns the letter of a partition after an instance is found to own it.
+func addOwner(letter, instance string) string {
+	if letter == noOwner {
+		return instance
+	}
+	return severalOwners
+}
+
+func (r *scriptRun) allPartitions() (all []scriptPartition) {
+	for _, topic := range r.topics {
+		for index := range r.partitions[topic] {
+			all = append(all, scriptPartition{topic, index})
+		}
+	}
+	return all
+}
+
+// rowsOfStep returns the timeline since the start of the step.
+func (r *scriptRun) rowsOfStep() string {
+	rows := r.timelineRows()
+	return strings.Join(rows[min(r.firstRow, len(rows)):], "\n") // a long history loses its oldest rows
 }
 
 func (r *scriptRun) timelineRows() []string { return strings.Split(r.g.Timeline(), "\n") }

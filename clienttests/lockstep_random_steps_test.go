@@ -35,6 +35,7 @@ func always(*scriptRun) bool             { return true }
 func ifStatic(r *scriptRun) bool         { return r.static }
 func ifSupervised(r *scriptRun) bool     { return r.supervised }
 func ifSeveralBrokers(r *scriptRun) bool { return r.brokers > 1 }
+func ifNative(r *scriptRun) bool         { return r.isNative() }
 func ifMigrates(r *scriptRun) bool       { return r.migrates }
 func ifRoundCanEndEarly(r *scriptRun) bool {
 	return r.static && r.session > 2*r.rebalance && r.g.State().Protocol == "classic"
@@ -67,6 +68,7 @@ var scriptSteps = []scriptStep{
 	{"fence", always, (*scriptRun).fence},
 	{"pause", always, func(r *scriptRun, in *scriptInstance) {
 		r.prepareExpiry()
+		r.prepareRemoval()
 		member := r.g.Member(in.clientID())
 		member.Pause()
 		r.expire()
@@ -76,10 +78,12 @@ var scriptSteps = []scriptStep{
 	{"rebalance", always, func(r *scriptRun, _ *scriptInstance) { r.g.Rebalance() }},
 	{"skip time", always, func(r *scriptRun, _ *scriptInstance) { r.expire() }},
 	{"produce", always, func(r *scriptRun, _ *scriptInstance) {
-		for p := range int32(matrixPartitions) {
-			r.k.Topic("orders").Produce(fakekafka.V("order").On(p))
-		}
-		r.g.AwaitLag(r.t, 0)
+		r.withoutFlow(func() {
+			for index := range r.partitions["orders"] {
+				r.produce(scriptPartition{"orders", index})
+			}
+			r.catchUp()
+		})
 	}},
 	{"reject a commit", func(r *scriptRun) bool { return slices.Max(r.sizes) == 1 }, (*scriptRun).rejectCommit},
 	{"begin lockstep again", always, func(r *scriptRun, _ *scriptInstance) {
@@ -153,7 +157,28 @@ var scriptSteps = []scriptStep{
 	}},
 	{"restart a broker", ifSeveralBrokers, func(r *scriptRun, _ *scriptInstance) {
 		r.prepareCoordinatorFault()
-		r.k.Broker(1 + r.random.IntN(r.brokers)).Restart()
+		r.withoutFlow(func() { r.k.Broker(1 + r.random.IntN(r.brokers)).Restart() })
+	}},
+
+	{"pause briefly", ifNative, func(r *scriptRun, in *scriptInstance) {
+		member := r.g.Member(in.clientID())
+		member.Pause()
+		time.Sleep(time.Second)
+		member.Resume()
+	}},
+	{"transact", ifNative, func(r *scriptRun, _ *scriptInstance) { r.withoutFlow(r.transact) }},
+	{"add partitions", func(r *scriptRun) bool { return r.addsPartitions }, func(r *scriptRun, _ *scriptInstance) { r.addPartitions() }},
+	{"stop the coordinator's broker", ifNative, func(r *scriptRun, _ *scriptInstance) {
+		r.prepareCoordinatorFault()
+		r.withoutFlow(func() { r.k.Broker(r.g.Coordinator()).RestartAfter(2 * time.Second) })
+	}},
+	{"kill the coordinator's broker", ifNative, func(r *scriptRun, _ *scriptInstance) {
+		r.prepareCoordinatorFault()
+		broker := r.k.Broker(r.g.Coordinator())
+		r.withoutFlow(func() {
+			broker.Kill()
+			broker.Start()
+		})
 	}},
 }
 
@@ -166,9 +191,12 @@ func (r *scriptRun) stop(in *scriptInstance) {
 	r.mayAddRebalance = rejoinWhileClosing.applies(r.deployment)
 	if in.app == nil {
 		in.close()
-		return
+	} else {
+		require.NoError(r.t, in.app.Stop())
 	}
-	require.NoError(r.t, in.app.Stop())
+	if r.isNative() && !r.static {
+		r.g.RequireLeft(r.t, in.clientID())
+	}
 }
 
 // remove stops an instance permanently.
@@ -203,14 +231,20 @@ func (r *scriptRun) restart(in *scriptInstance) {
 }
 
 func (r *scriptRun) evict(in *scriptInstance) {
+	r.prepareRemoval()
 	r.g.Member(in.clientID()).Evict()
 	r.settle(in)
 }
 
 func (r *scriptRun) fence(in *scriptInstance) {
 	fenced := countAll(r.g, groups.EventFenced)
+	r.prepareRemoval()
+	cannotRejoin := r.static && (in.client.name == kip848Client || r.isNative())
+	if cannotRejoin {
+		r.account.allowFailure(in)
+	}
 	r.g.Member(in.clientID()).Fence()
-	if r.static && in.client.name == kip848Client { // it cannot rejoin
+	if cannotRejoin {
 		r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
 		r.restart(in)
 	}
@@ -224,12 +258,28 @@ func (r *scriptRun) rejectCommit(in *scriptInstance) {
 	}
 	r.g.AwaitFetching(r.t)
 	commit := r.g.Hold(fakekafka.Commit)
-	r.k.Topic("orders").Produce(fakekafka.V("order").On(owned[0]))
+	r.withoutFlow(func() { r.produce(scriptPartition{"orders", owned[0]}) })
 	commit.Await(r.t)
 	r.g.Member(in.clientID()).Evict()
 	commit.Release()
 	r.settle(in)
-	r.g.AwaitLag(r.t, 0)
+	r.withoutFlow(r.catchUp)
+}
+
+func (r *scriptRun) addPartitions() {
+	r.withoutFlow(func() {
+		require.NoError(r.t, r.k.Topic("orders").AddPartitions(2))
+		r.partitions["orders"] += 2
+	})
+	if !followersRejoin.applies(r.deployment) {
+		return
+	}
+	// The next step must not count these rejoins, so wait until every member has seen the partitions.
+	r.mayAddRebalance = true
+	for _, in := range r.instances {
+		refreshes := r.k.Requests(fakekafka.Metadata).From(in.clientID())
+		refreshes.AwaitCount(r.t, refreshes.Count()+3*in.size)
+	}
 }
 
 // enter admits a new instance, and does not wait for the end of its rebalance.
@@ -266,17 +316,23 @@ func (r *scriptRun) prepareExpiry() {
 	}
 }
 
-func (r *scriptRun) prepareCoordinatorFault() {
-	r.mustReconnect = slowReconnect.applies(r.deployment)
-	if faultBeforeOffsets.applies(r.deployment) {
+func (r *scriptRun) prepareRemoval() {
+	if removalBeforeOffsets.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
 	}
 }
 
-// awaitReconnects waits until each member has renewed its session after a fault of its coordinator. The
-// run without delays does not wait, so it still tests a FastForward directly after the fault.
+func (r *scriptRun) prepareCoordinatorFault() {
+	r.mustReconnect = slowReconnect.applies(r.deployment)
+	if faultBeforeOffsets.applies(r.deployment) || offsetFetchNotRepeated.applies(r.deployment) || restartBeforeSync.applies(r.deployment) {
+		r.g.AwaitFetching(r.t)
+	}
+}
+
+// awaitReconnects waits until each member has renewed its session after a fault of its coordinator. In
+// virtual time, the run without delays does not wait, so it tests a FastForward directly after the fault.
 func (r *scriptRun) awaitReconnects() {
-	if r.mustReconnect && r.delays != nil {
+	if r.mustReconnect && (r.delays != nil || r.isNative()) {
 		since := r.k.Now()
 		r.poll("a heartbeat of each member", func(s fakekafka.GroupState) bool {
 			return !slices.ContainsFunc(s.Members, func(m fakekafka.MemberState) bool { return !m.LastHeartbeat.After(since) })
