@@ -109,7 +109,7 @@ func (r *scriptRun) catchUp() {
 		r.g.AwaitFetching(r.t)
 		r.produceToAll()
 	}
-	if !r.isNative() || r.random.IntN(2) == 0 {
+	if !r.isNative() || r.random.IntN(2) == 0 || neverIdle.applies(r.deployment) {
 		r.g.AwaitLag(r.t, 0)
 	} else {
 		r.k.AwaitIdle(r.t)

@@ -20,6 +20,7 @@ const (
 	slowRejoin              exclusion = "needs more than 6 s to rejoin"
 	slowReconnect           exclusion = "needs more than 6 s to reconnect"
 	rejoinWhileClosing      exclusion = "can rejoin while it closes"
+	neverIdle               exclusion = "needs a moment without a request in flight"
 
 	offsetFetchNotRepeated exclusion = "never reads a partition if the coordinator fails before"
 	followersRejoin        exclusion = "followers also rejoin for a new partition"
@@ -45,6 +46,7 @@ var exclusions = map[exclusion]func(deployment) bool{
 	slowRejoin:              clientIs("kafka-go"),
 	slowReconnect:           func(deployment) bool { return true },
 	rejoinWhileClosing:      clientIs("kafka-go"),
+	neverIdle:               func(d deployment) bool { return d.shortTimers },
 
 	offsetFetchNotRepeated: clientIs(librdkafkaLibrary),
 	followersRejoin:        func(d deployment) bool { return d.library() == librdkafkaLibrary && !d.usesKIP848() },
