@@ -56,7 +56,7 @@ type Discard struct {
 	Reason    string
 	Count     int
 
-	order uint64 // of the first occurrence
+	order, latest uint64 // the positions of the first and the latest occurrence
 }
 
 // repeats reports whether d replaces an earlier entry of its topic.
@@ -94,6 +94,7 @@ type topicDiscards struct {
 func (ds *Discards) Add(d Discard) {
 	d.Client, d.Name, d.Reason = d.Client.bounded(), display.Bounded(d.Name), textfmt.Truncate(d.Reason, maxMessageBytes)
 	d.order = ds.added.Add(1)
+	d.latest = d.order
 	for {
 		entry, known := ds.byTopic.Load(d.Topic)
 		if !known {
@@ -191,20 +192,27 @@ func (ds *Discards) VisibleTo(scope string, kinds ...DiscardKind) (all []Discard
 		}
 		return true
 	})
-	sorted.Func(all, func(a, b Discard) int { return cmp.Compare(a.order, b.order) })
+	sorted.Func(all, byFirstOccurrence)
 	return all
 }
 
-// MissingTopics returns the latest failed lookups that did not ask to create their topic, oldest first.
-// The topic may exist by now.
+// MissingTopics returns the latest failed lookups that did not ask to create their topic, in the order
+// of their first occurrence. The topic may exist by now.
 func (ds *Discards) MissingTopics(scope string) (lookups []TopicLookup) {
-	for _, d := range slices.Backward(ds.VisibleTo(scope, LookupFailed)) {
-		l := TopicLookup{Client: d.Client.Name, Topic: d.Topic}
-		isOfScope := Visible(scope, d.Client.Scope)
-		if isOfScope && !d.Creates && len(lookups) < maxTopicLookups && !slices.Contains(lookups, l) {
+	all := slices.DeleteFunc(ds.VisibleTo(scope, LookupFailed), func(d Discard) bool {
+		return d.Creates || !Visible(scope, d.Client.Scope)
+	})
+	if excess := len(all) - maxTopicLookups; excess > 0 { // a client that still asks keeps its entry
+		sorted.Func(all, func(a, b Discard) int { return cmp.Compare(a.latest, b.latest) })
+		all = all[excess:]
+		sorted.Func(all, byFirstOccurrence)
+	}
+	for _, d := range all {
+		if l := (TopicLookup{Client: d.Client.Name, Topic: d.Topic}); !slices.Contains(lookups, l) {
 			lookups = append(lookups, l)
 		}
 	}
-	slices.Reverse(lookups)
 	return lookups
 }
+
+func byFirstOccurrence(a, b Discard) int { return cmp.Compare(a.order, b.order) }
