@@ -31,3 +31,19 @@ func TestFailureNamesAMissingTopicAfterManyLookups(t *testing.T) {
 		})
 	}
 }
+
+func TestFailureKeepsAHintBesideManyDiscards(t *testing.T) {
+	failureScenario(t, func(t *testing.T, k *fk.Cluster, f *failures) {
+		inputs := []string{"customers", "orders", "prices", "shops", "stock"}
+		for _, name := range inputs {
+			topic := k.Topic(name)
+			topic.Create(1, fk.With("cleanup.policy", "compact"))
+			topic.Produce(fk.KV("k", "old"), fk.KV("k", "new"))
+			topic.Compact()
+		}
+		k.Join("billing", fk.Member{ClientID: "worker", Topics: inputs})
+		k.Group("billing").AwaitStable(t, 1)
+		dialRaw(t, k, "worker").Do(produceTo(t, "reciepts", 0))
+		f.timeout("misspelled", "is one of them misspelled?", hasReceipt(k))
+	}, fk.Topic("receipts", 1), fk.Topic("reciepts", 1))
+}

@@ -17,6 +17,10 @@ import (
 
 // This file selects and describes the entries of journal.Discards that concern a failure.
 
+// maxPossibleDiscards is the number of discards that get a line before the causes of a lower rank. Many
+// are harmless, such as the compaction of an input, and could otherwise take all lines.
+const maxPossibleDiscards = 2
+
 // discards returns what the broker has discarded or rejected, with one line for each kind and topic. The
 // awaited topic comes first, and then the latest. If a cause is certain, they get only spare lines.
 func (c Cluster) discards(w Wait, events []groups.Event, isCauseCertain bool) []Cause {
@@ -42,7 +46,7 @@ func (c Cluster) discards(w Wait, events []groups.Event, isCauseCertain bool) []
 		kind  journal.DiscardKind
 		topic string
 	}
-	s, counted, shown := c.subjectsOf(w, events), map[string]bool{}, map[subject]bool{}
+	s, counted, causeOf := c.subjectsOf(w, events), map[string]bool{}, map[subject]*Cause{}
 	for _, d := range all {
 		rank, concerns := s.rank(d)
 		if !concerns || d.At.Before(c.ScopeStart) {
@@ -52,15 +56,16 @@ func (c Cluster) discards(w Wait, events []groups.Event, isCauseCertain bool) []
 		if counted[line] { // a transaction has an entry for each of its topics
 			continue
 		}
-		cause := &possible
-		if rank == Background {
-			cause = &background
-		}
-		cause.total++
-		if !shown[subject{d.Kind, d.Topic}] {
+		cause := causeOf[subject{d.Kind, d.Topic}]
+		if cause == nil {
+			cause = &possible
+			if rank == Background || len(possible.lines) == maxPossibleDiscards {
+				cause = &background
+			}
 			cause.lines = append(cause.lines, line)
 		}
-		counted[line], shown[subject{d.Kind, d.Topic}] = true, true
+		cause.total++
+		counted[line], causeOf[subject{d.Kind, d.Topic}] = true, cause
 	}
 	return []Cause{possible, background}
 }
