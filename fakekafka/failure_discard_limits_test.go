@@ -3,6 +3,7 @@ package fakekafka_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -46,4 +47,15 @@ func TestFailureKeepsAHintBesideManyDiscards(t *testing.T) {
 		dialRaw(t, k, "worker").Do(produceTo(t, "reciepts", 0))
 		f.timeout("misspelled", "is one of them misspelled?", hasReceipt(k))
 	}, fk.Topic("receipts", 1), fk.Topic("reciepts", 1))
+}
+
+func TestFailureNamesOnlyTheOffsetsOfEachDeletion(t *testing.T) {
+	failureScenario(t, func(t *testing.T, k *fk.Cluster, f *failures) {
+		expireOldRecord(t, k, "receipts")
+		k.Topic("receipts").Produce(fk.V("a"))
+		k.Topic("receipts").DeleteRecords(0, 2)
+		k.FastForward(8 * 24 * time.Hour) // removes the segment of that record
+		expireOldRecord(t, k, "receipts")
+		f.timeout("latest", "offset 2 of receipts-0 was deleted by retention", hasReceipt(k))
+	}, fk.Topic("receipts", 1))
 }

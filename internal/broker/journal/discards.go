@@ -69,6 +69,8 @@ func (d *Discard) repeats(old *Discard) bool {
 		return true
 	case RecordsTruncated: // later records reuse the offsets
 		return false
+	case RecordsDeleted: // something else has deleted the offsets between two ranges
+		return d.Reason == old.Reason && d.Offsets.From == old.Offsets.To
 	}
 	return d.Client == old.Client && d.Name == old.Name && d.Creates == old.Creates && d.Reason == old.Reason
 }
