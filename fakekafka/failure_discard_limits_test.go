@@ -3,9 +3,11 @@ package fakekafka_test
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -58,4 +60,26 @@ func TestFailureNamesOnlyTheOffsetsOfEachDeletion(t *testing.T) {
 		expireOldRecord(t, k, "receipts")
 		f.timeout("latest", "offset 2 of receipts-0 was deleted by retention", hasReceipt(k))
 	}, fk.Topic("receipts", 1))
+}
+
+func TestFailureNamesADeletionByMaxMemory(t *testing.T) {
+	file := newFailureFile(t)
+	for name, records := range map[string]int{"below": 5, "above": 11} {
+		t.Run(name, func(t *testing.T) {
+			file.run(t, func(t *testing.T, k *fk.Cluster, f *failures) {
+				for range records {
+					k.Topic("orders").Produce(fk.Record{Value: make([]byte, 100<<10)})
+					synctest.Wait()
+				}
+				joinCopier(t, k)
+				if name == "below" {
+					requireNoDiscard(t, hasReceipt(k))
+					return
+				}
+				start := k.Topic("orders").LogStart(0)
+				require.Greater(t, start, int64(1))
+				f.timeout("input", fmt.Sprintf("offsets 0 to %d of orders-0 were deleted by MaxMemory", start-1), hasReceipt(k))
+			}, fk.Topic("orders", 1), fk.Topic("receipts", 1), fk.MaxMemory(1<<20))
+		})
+	}
 }
