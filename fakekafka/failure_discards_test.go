@@ -354,8 +354,8 @@ func TestFailureKeepsCertainCausesBeforeDiscards(t *testing.T) {
 // Offset 0 has leader epoch 0, and the offsets 1 and 2 have epoch 1.
 func TestFailureNamesACommitWithAnOldLeaderEpoch(t *testing.T) {
 	file := newFailureFile(t)
-	for _, epoch := range []int32{0, 1, -1} {
-		t.Run(fmt.Sprint(epoch), func(t *testing.T) {
+	for _, epochs := range [][]int32{{0}, {1}, {-1}, {0, 2}, {0, -1}} { // of successive commits
+		t.Run(fmt.Sprint(epochs), func(t *testing.T) {
 			file.run(t, func(t *testing.T, k *fk.Cluster, f *failures) {
 				k.Topic("orders").Produce(fk.V("a"))
 				k.Topic("orders").BumpLeaderEpoch(0)
@@ -363,18 +363,20 @@ func TestFailureNamesACommitWithAnOldLeaderEpoch(t *testing.T) {
 				k.Topic("orders").BumpLeaderEpoch(0)
 				old := joinCopier(t, k)
 				old.fetch(0)
-				commit := versioned(kmsg.NewPtrOffsetCommitRequest(), 8)
-				commit.Topics = []kmsg.OffsetCommitRequestTopic{{
-					Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 3, LeaderEpoch: epoch}},
-				}}
-				resp, err := old.Ask(commit)
-				require.NoError(t, err)
-				require.Zero(t, resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+				for _, epoch := range epochs {
+					commit := versioned(kmsg.NewPtrOffsetCommitRequest(), 8)
+					commit.Topics = []kmsg.OffsetCommitRequestTopic{{
+						Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 3, LeaderEpoch: epoch}},
+					}}
+					resp, err := old.Ask(commit)
+					require.NoError(t, err)
+					require.Zero(t, resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+				}
 				old.Leave()
 				old.conn.Close()
 				joinCopier(t, k).fetch(1)
 				k.Topic("receipts").Produce(fk.V("b"))
-				if epoch == 0 {
+				if epochs[len(epochs)-1] == 0 {
 					f.assertion("replay", "the commit of offset 3 has leader epoch 0, which ends at offset 1", k.Topic("receipts").RequireNoMore)
 				} else { // the application has gone back by itself
 					assert.NotContains(t, failure(t, k.Topic("receipts").RequireNoMore), "epoch")

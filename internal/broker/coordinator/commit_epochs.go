@@ -6,14 +6,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
-// recordOldEpochs passes to the ledger the offsets that a request commits with an earlier leader epoch
+// recordOldEpochs passes to the ledger which offsets a request commits with an earlier leader epoch
 // than their partition's. The events of a commit have no epoch. It ignores other requests.
 func (co *Groups) recordOldEpochs(body kmsg.Request) {
 	m := co.Meta.Load()
 	note := func(group, topic string, index, epoch int32, offset int64) {
-		p := m.Partition(topic, index)
-		if p == nil || epoch < 0 || epoch >= p.State.Load().Epoch {
-			return
+		if p := m.Partition(topic, index); p == nil || epoch >= p.State.Load().Epoch {
+			epoch = -1 // it still replaces an earlier commit of the same offset
 		}
 		if g, exists := co.ledger.Group(group); exists {
 			g.NoteCommitEpoch(ledger.TopicPartition{Topic: topic, Partition: index}, offset, epoch)

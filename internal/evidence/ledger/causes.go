@@ -45,7 +45,7 @@ type epochCommit struct {
 	epoch  int32
 }
 
-// NoteCommitEpoch records a commit whose leader epoch is not the partition's latest.
+// NoteCommitEpoch records a commit. epoch is -1 unless it is earlier than the partition's leader epoch.
 func (g *Group) NoteCommitEpoch(tp TopicPartition, offset int64, epoch int32) {
 	if a := g.accounts[tp]; a != nil {
 		a.p.mu.Lock()
@@ -58,7 +58,8 @@ func (g *Group) NoteCommitEpoch(tp TopicPartition, offset int64, epoch int32) {
 // client that finds the end of that epoch before the offset assumes a truncation (KIP-320).
 func (a *account) followsOldEpoch(start int64, log Log) bool {
 	wasTruncated := a.lost.contains(a.committed - 1) // the client is then right
-	if start >= a.committed || a.causes.commit.offset != a.committed || wasTruncated {
+	hasOldEpoch := a.causes.commit.offset == a.committed && a.causes.commit.epoch >= 0
+	if start >= a.committed || !hasOldEpoch || wasTruncated {
 		return false
 	}
 	end := log.EpochEnd(a.causes.commit.epoch)
