@@ -1,3 +1,3 @@
-// Package journal records a cluster's events, requests and discards, within fixed limits, for timelines and
-// failure messages.
+// Package journal records a cluster's events, requests and discards, within fixed limits, for
+// timelines and failure messages.
 package journal
