@@ -376,7 +376,6 @@ paths:
                 properties:
                   produced: {type: integer}
         4XX: {$ref: "#/components/responses/Error"}
-        "500": {$ref: "#/components/responses/Error"}
     delete:
       operationId: emptyTopic
       summary: Delete all records of a topic
@@ -1365,6 +1364,7 @@ components:
             required: [error]
             properties:
               error: {type: string}
+              partial: {type: boolean, description: Present and true if some of the request's records may be stored.}
     Text:
       description: Plain text.
       content:

@@ -120,8 +120,8 @@ func (s *server) produce(r *http.Request) (any, error) {
 	t = core.WithEncoder(t, encoder)
 	if err := t.LoadFormat("envelopes,lossy").Load(&body.Records); core.IsOutOfMemory(err) {
 		return nil, conflict(err)
-	} else if core.IsPartialWrite(err) { // a status below 500 means that nothing was stored
-		return nil, withStatus(http.StatusInternalServerError, err)
+	} else if core.IsPartialWrite(err) { // it names no record, and ServeHTTP needs its cause
+		return nil, err
 	} else if err != nil {
 		return nil, inRequestTerms(err)
 	}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // endpoint returns a value to send as JSON, a document, or nil for no content. An error has status
@@ -40,7 +42,11 @@ func (e endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		failure := statusError{status: http.StatusBadRequest}
 		errors.As(err, &failure)
-		respond(w, failure.status, object{"error": strings.TrimPrefix(err.Error(), "fakekafka: ")})
+		body := object{"error": strings.TrimPrefix(err.Error(), "fakekafka: ")}
+		if core.IsPartialWrite(err) { // after a 5xx status, clients would send the records again
+			body["partial"] = true
+		}
+		respond(w, failure.status, body)
 	case result == nil:
 		w.WriteHeader(http.StatusNoContent)
 	default:

@@ -40,6 +40,7 @@ func newClient(base, token string) *client {
 type apiError struct {
 	status  int
 	Message string `json:"error"`
+	Partial bool   `json:"partial"` // some of the request's records may be stored
 }
 
 func (e *apiError) Error() string { return e.Message }
@@ -54,8 +55,8 @@ func statusOf(err error) int {
 
 // hadNoEffect reports whether a failed request was rejected as a whole, or was never sent.
 func hadNoEffect(err error) bool {
-	if status := statusOf(err); status != 0 {
-		return status < http.StatusInternalServerError
+	if e, ok := errors.AsType[*apiError](err); ok {
+		return !e.Partial && e.status < http.StatusInternalServerError
 	}
 	failure, ok := errors.AsType[*net.OpError](err)
 	return ok && failure.Op == "dial"
@@ -81,7 +82,7 @@ func (c *client) call(ctx context.Context, method, path string, body []byte, int
 		return fmt.Errorf("lost the connection to %s: %w", c.base, err)
 	}
 	if response.StatusCode != http.StatusOK {
-		failure := &apiError{response.StatusCode, response.Status}
+		failure := &apiError{status: response.StatusCode, Message: response.Status}
 		_ = json.Unmarshal(content, failure)
 		return failure
 	}

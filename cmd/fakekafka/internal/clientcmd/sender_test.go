@@ -44,6 +44,7 @@ func TestProduceOnAFullDisk(t *testing.T) {
 		f := start(t, fakekafka.Topic("t", 2), fakekafka.DataDir(t.TempDir()), disk)
 		_, _, err := f.runWith(t, twoRequests(), "produce t")
 		require.Regexp(t, `\(produced 2 records to t on \S+ `+c.outcome, err, name)
+		require.Equal(t, http.StatusBadRequest, statusOf(err), "clients repeat a request after a 5xx status")
 		require.Len(t, f.Topic("t").Records(), c.stored, name)
 	}
 }
