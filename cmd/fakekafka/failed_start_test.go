@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
 // file writes a temporary file and returns its path.
@@ -110,10 +111,27 @@ func TestFailedStartKeepsWhatClientsHaveWritten(t *testing.T) {
 	s, err := server.Start(c)
 	require.NoError(t, err)
 	require.NoError(t, s.Cluster().Topic("written").Produce(fakekafka.V("acknowledged")))
+	require.NoError(t, s.Cluster().Topic("created").Create(3))
 	s.Abandon()
 	require.Contains(t, log.String(), `leaves a topic with records in the data directory" topic=written`)
 
 	k := fakekafka.Start(t, fakekafka.DataDir(dir))
-	require.Len(t, k.Topics(), 1)
+	require.Len(t, k.Topics(), 2)
+	require.Equal(t, 3, k.Topic("created").Partitions())
 	k.Topic("written").RequireRecords(t, fakekafka.InOrder(fakekafka.V("seed"), fakekafka.V("acknowledged")))
+}
+
+// The corrected command would give the ID in such a record to the first schema that it registers.
+func TestFailedStartKeepsTheSchemasOfRemainingRecords(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	fakekafka.Start(t, fakekafka.DataDir(dir), fakekafka.Topic("orders", 1)).Close()
+	said := failure(t, "-port", "0", "-http", takenAddress(t), "-data-dir", dir, "-schema-registry", "0",
+		"-schema", file(t, "orders.avsc", idSchema), "-load", file(t, "orders.jsonl", `{"value":{"id":7}}`))
+
+	k := fakekafka.Start(t, fakekafka.DataDir(dir))
+	want, err := schemaregistry.Start(t, k).Encode("orders-value", `{"id":7}`)
+	require.NoError(t, err)
+	k.Topic("orders").RequireRecords(t, fakekafka.InOrder(fakekafka.V(string(want))))
+	require.Contains(t, said, "topic=_schemas")
 }

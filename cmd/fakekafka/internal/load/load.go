@@ -72,6 +72,9 @@ func (in *Input) Option() fakekafka.Option {
 func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func() error, log *slog.Logger) error {
 	defer clear(in.topics)
 	in.loaded = map[string]int64{}
+	for name := range in.topics {
+		in.loaded[name] = 0
+	}
 	markers := loadMarkers{dataDir}
 	interrupted, err := markers.interrupted(k)
 	if err != nil {
@@ -121,8 +124,12 @@ func (in *Input) Apply(k *fakekafka.Cluster, dataDir string, startRegistry func(
 	})
 }
 
-// Loaded returns the number of records that Apply has produced to a topic, if it has finished it.
-func (in *Input) Loaded(topic string) int64 { return in.loaded[topic] }
+// Loaded returns the number of records that Apply has produced to a topic, or 0 if it has not
+// finished the topic. It also reports whether a file names the topic.
+func (in *Input) Loaded(topic string) (records int64, isNamed bool) {
+	records, isNamed = in.loaded[topic]
+	return records, isNamed
+}
 
 // each creates each topic and calls load for it. It starts the schema registry after a dump of the
 // registry's own topic, and before the records that the registry encodes.

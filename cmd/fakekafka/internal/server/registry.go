@@ -55,6 +55,9 @@ func (s *Server) startRegistry() error {
 		host, _, _ := net.SplitHostPort(r.Addr)
 		r.Addr = net.JoinHostPort(host, s.RegistryURL.Port())
 	}
+	if s.DataDir != "" { // for Abandon
+		s.beforeRegistry = recordsByTopic(s.cluster)
+	}
 	registry, err := StartRegistry(s.cluster, r)
 	if r.Enabled() {
 		info, _ := s.cluster.Topic(schemas.Topic).Describe() // a missing topic has no records

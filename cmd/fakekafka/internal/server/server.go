@@ -85,6 +85,7 @@ type Server struct {
 	stopFollowing    func()
 	needed           map[string]fakekafka.ACLList // by principal, in all clusters since the start
 	schemaRecords    int64                        // in the registry's topic, after the files were registered
+	beforeRegistry   map[string]int64             // each topic's records before the registry started
 	wasReset, closed bool
 }
 
