@@ -12,6 +12,7 @@ func TestHide(t *testing.T) {
 		`"http://t0ken@localhost:8081" is wrong`:             `"http://[hidden]@localhost:8081" is wrong`,
 		`listen "alice:pass@host:9092": too many colons`:     `listen "[hidden]@host:9092": too many colons`,
 		`advertise alice:pass@host`:                          `advertise [hidden]@host`,
+		`advertise alice:pass@[::1]:9092`:                    `advertise [hidden]@[::1]:9092`,
 		`"http://host/#token=a\"b" is not a flag`:            `"http://host/#token=[hidden]" is not a flag`,
 		`exec: "DB_PASSWORD=pass": not found`:                `exec: "DB_PASSWORD=[hidden]": not found`,
 		`username="a" password="b c";`:                       `username="a" password=[hidden];`,
@@ -25,6 +26,7 @@ func TestHideKeepsOtherText(t *testing.T) {
 	for _, text := range []string{
 		"-user: give NAME:PASSWORD", "image kafka:3.9@sha256:0123abcd", `open C:\mod\kafka@v1 failed`, "subject orders-value@1#Refund",
 		"https://example.com/schemas@1/order.json", "PLAINTEXT://localhost:9092", "add -config ssl.keystore.password= to start",
+		`-acl "allow User:alice@EXAMPLE.COM read": want more`,
 	} {
 		require.Equal(t, text, Hide(text))
 	}
