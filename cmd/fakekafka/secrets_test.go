@@ -44,6 +44,9 @@ func TestErrorsHideSecrets(t *testing.T) {
 		"run,-user,alice:a,bob:a/X,--,pytest":  "[hidden]",
 		"run,--,DB_PASSWORD=X,pytest":          "not found",
 		"run,-user,alice:a,--,no-such-command": "no-such-command",
+		"-http,X":                              "flag -http",
+		"-user,alice:X,-brokers,-tls":          `invalid value "-tls" for flag -brokers`,
+		"produce,t,-header,a=X,-header,oops":   `invalid value "oops" for flag -header`,
 		"-user,alice:X,-tls,orders":            `"orders" is not a flag`,
 	} {
 		said := failure(t, strings.Split(strings.ReplaceAll(line, "X", secret), ",")...)
