@@ -124,6 +124,66 @@ func TestFailureNamesPiledUpCommits(t *testing.T) {
 	}
 }
 
+func TestFailureNamesOvertakenCommits(t *testing.T) {
+	file := newFailureFile(t)
+	librdkafka := adapterCase{software: "librdkafka"}
+	manual := adapterCase{"librdkafka", map[string]string{"enable.auto.commit": "false"}, nil}
+	rejectCommit := func(code fk.ErrorCode) func(*fk.Cluster, *rawMember) {
+		return func(k *fk.Cluster, m *rawMember) {
+			k.On(fk.OffsetCommit).Times(1).Fail(code)
+			m.requireCommit(m.commit(1), code)
+		}
+	}
+	moved := rejectCommit(fk.NotCoordinator)
+	rejectHeartbeat := func(k *fk.Cluster, m *rawMember) {
+		k.On(fk.Heartbeat).Times(1).Fail(fk.NotCoordinator)
+		m.Do(m.heartbeat())
+	}
+	longAgo := func(k *fk.Cluster, m *rawMember) {
+		moved(k, m)
+		time.Sleep(20 * time.Second)
+	}
+	errorAfterwards := func(k *fk.Cluster, m *rawMember) {
+		m.commitAll(3, 2)
+		time.Sleep(time.Millisecond)
+		moved(k, m)
+	}
+	queued := []int64{3, 2, 4}
+	for name, c := range map[string]struct {
+		adapterCase
+		fault func(*fk.Cluster, *rawMember)
+		then  []int64
+		shown bool
+	}{
+		"queued":           {librdkafka, moved, queued, true},
+		"not-restored":     {librdkafka, moved, []int64{3, 1}, true},
+		"heartbeat":        {librdkafka, rejectHeartbeat, queued, true},
+		"no-error":         {librdkafka, func(*fk.Cluster, *rawMember) {}, queued, false},
+		"other-error":      {librdkafka, rejectCommit(fk.RebalanceInProgress), queued, false},
+		"long-ago":         {librdkafka, longAgo, queued, false},
+		"error-afterwards": {librdkafka, errorAfterwards, nil, false},
+		"beyond-the-end":   {librdkafka, moved, []int64{9}, false},
+		"keeps-timers":     {adapterCase{"librdkafka", nil, keepTimers}, moved, queued, false},
+		"manual":           {manual, moved, queued, false},
+		"java":             {adapterCase{software: "apache-kafka-java"}, moved, queued, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			file.run(t, func(t *testing.T, _ *fk.Cluster, f *failures) {
+				k, m := c.start(t)
+				g := k.Group("g")
+				m.fetchAt(0)
+				c.fault(k, m)
+				m.commitAll(c.then...)
+				if c.shown {
+					f.assertion(name, "pass fakekafka.KeepTimers()", g.RequireSafeCommits)
+				} else {
+					require.NotContains(t, failure(t, g.RequireSafeCommits), "KeepTimers")
+				}
+			})
+		})
+	}
+}
+
 func TestFailureNamesJavasEarlyCommits(t *testing.T) {
 	const java = "apache-kafka-java"
 	file := newFailureFile(t)

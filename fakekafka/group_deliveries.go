@@ -162,7 +162,7 @@ func (g *Group) findingsError(wanted, found string, all []ledger.Finding) error 
 		found = "the result is unknown"
 	}
 	text := strings.Join(few(g.findingTexts(all), "findings"), "\n    ")
-	hints := g.k.diagnose().Group(g.id).EarlyCommitHints(all)
+	hints := g.k.diagnose().Group(g.id).AutoCommitHints(all)
 	return g.wrapError(fmt.Errorf("%s; %s: %s", wanted, found, text), hints...)
 }
 

@@ -111,6 +111,7 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 			return nil
 		}
 		c := unsafe(", backwards from offset %d", a.committed)
+		c.Backwards = true
 		if g.rejected.isRepeatedBy(e) {
 			c.restoredBy = base
 			c.Text += "; it repeats a commit that the coordinator had rejected, and no later commit has restored the offset"

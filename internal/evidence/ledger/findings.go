@@ -23,6 +23,8 @@ type Finding struct {
 	Repeat bool
 	// HandledLate means that handlers have reported all of a commit's records, but some only after it.
 	HandledLate bool
+	// Backwards means that a commit has moved the offset backwards.
+	Backwards bool
 	// AtLatest means that a group without a commit skipped records by starting at the log end.
 	AtLatest bool
 }
