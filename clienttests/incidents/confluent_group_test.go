@@ -56,24 +56,29 @@ func eventually(t *testing.T, condition func() bool) {
 
 func TestLibrdkafkaRepeatsARejectedCommit(t *testing.T) {
 	t.Parallel()
-	k, g := startOrders(t)
-	startLibrdkafka(k, "a")
-	g.AwaitFetching(t)
-	wentBackwards := func() bool {
-		commits := slices.DeleteFunc(g.History(), func(e fk.Event) bool { return e.Kind != groups.EventCommitted })
-		return !slices.IsSortedFunc(commits, func(a, b fk.Event) int { return int(a.Offset - b.Offset) })
-	}
 	// The client's timers decide whether a newer commit overtakes the rejected one.
-	for deadline := time.Now().Add(time.Minute); !wentBackwards(); {
+	for deadline := time.Now().Add(time.Minute); !overtakeRejectedCommit(t); {
 		require.True(t, time.Now().Before(deadline), "no commit has moved the offset backwards")
-		rejection := k.On(fk.OffsetCommit).Times(1).Fail(fk.NotCoordinator)
-		k.Topic("orders").Produce(fk.V("rejected"))
-		rejection.AwaitCount(t, 1)
-		k.Topic("orders").Produce(fk.V("newer"))
-		g.AwaitLag(t, 0)
-		time.Sleep(200 * time.Millisecond) // outlasts retry.backoff.ms
 	}
+}
+
+// overtakeRejectedCommit rejects a commit, and reports whether its repeat has moved the offset
+// backwards. It uses a new cluster with only two records. So every commit that the client queues
+// has either the rejected offset or the newest one, and is safe in any order.
+func overtakeRejectedCommit(t *testing.T) bool {
+	k, g := startOrders(t)
+	defer startLibrdkafka(k, "a").Stop()
+	g.AwaitFetching(t)
+	rejection := k.On(fk.OffsetCommit).Times(1).Fail(fk.NotCoordinator)
+	k.Topic("orders").Produce(fk.V("rejected"))
+	rejection.AwaitCount(t, 1)
+	k.Topic("orders").Produce(fk.V("newer"))
+	g.AwaitLag(t, 0)
+	time.Sleep(200 * time.Millisecond) // outlasts retry.backoff.ms
+
+	commits := slices.DeleteFunc(g.History(), func(e fk.Event) bool { return e.Kind != groups.EventCommitted })
 	eventually(t, func() bool { return len(g.UnsafeCommits()) == 0 })
+	return !slices.IsSortedFunc(commits, func(a, b fk.Event) int { return int(a.Offset - b.Offset) })
 }
 
 func TestLibrdkafkaFetchesALostPartition(t *testing.T) {
