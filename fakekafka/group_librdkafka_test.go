@@ -2,6 +2,8 @@ package fakekafka_test
 
 import (
 	"context"
+	"runtime"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -140,9 +142,16 @@ func TestRepeatOfARejectedCommitNeedsAllOfItsOffsets(t *testing.T) {
 	}
 }
 
-// regainAhead returns a member that has lost orders-0, has fetched it up to offset 4 with this many
-// requests, and owns it again. The group has committed offset 1.
+// regainAhead is regain, followed by a fetch that continues from offset 4.
 func regainAhead(t *testing.T, k *fk.Cluster, software string, requests int) *rawMember {
+	m := regain(t, k, software, requests)
+	m.fetchAt(4)
+	return m
+}
+
+// regain returns a member that has lost orders-0, has fetched it up to offset 4 with this many
+// requests, and owns it again. The group has committed offset 1.
+func regain(t *testing.T, k *fk.Cluster, software string, requests int) *rawMember {
 	produceOrders(k, 4)
 	k.Group("g").SetCommitted("orders", map[int32]int64{0: 1})
 	m := joinAs(t, k, software)
@@ -151,7 +160,6 @@ func regainAhead(t *testing.T, k *fk.Cluster, software string, requests int) *ra
 		m.fetchAt(int64(min(i, 1) * 4))
 	}
 	m.rejoinWith(0)
-	m.fetchAt(4)
 	return m
 }
 
@@ -171,6 +179,31 @@ func TestLeftoverFetchIsNoSkip(t *testing.T) {
 		require.Empty(t, g.Skipped())
 		require.NotContains(t, g.Timeline(), "skipped")
 	}, fk.Topic("orders", 1))
+}
+
+// The assertion runs in a loop, so the fetch arrives at a different point of it in each round.
+func TestLeftoverFetchDuringRequireNothingSkipped(t *testing.T) {
+	t.Parallel()
+	for range 20 {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			g, m := k.Group("g"), regain(t, k, "librdkafka", 2)
+			var hasPosition atomic.Bool
+			checked := make(chan string)
+			go func() {
+				checked <- faketb.Run(t, func(tb testing.TB) {
+					for !hasPosition.Load() {
+						g.RequireNothingSkipped(tb)
+					}
+				})
+			}()
+			runtime.Gosched()
+			m.fetchAt(4)
+			synctest.Wait()
+			hasPosition.Store(true)
+			m.fetchAt(1)
+			require.Empty(t, <-checked)
+		}, fk.Topic("orders", 1))
+	}
 }
 
 func TestSkipAfterALeftoverFetch(t *testing.T) {
