@@ -3,6 +3,7 @@ package fakekafka_test
 import (
 	"context"
 	"runtime"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -247,6 +248,8 @@ func TestDescribedClientIDOfAProcessIsTheIDThatItSent(t *testing.T) {
 		p := k.Go("worker", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil }).Process()
 		g, m := k.Group("g"), &rawMember{raw: dialBroker(t, k, "billing-1", p.Addrs()[0]), group: "g", software: "kgo"}
 		m.joinAndSync()
+		// A request of another client in the member's name does not change the description.
+		dialBroker(t, k, "committer", p.Addrs()[0]).Do(m.commit(0))
 		described := m.Do(&kmsg.DescribeGroupsRequest{Version: 4, Groups: []string{"g"}}).(*kmsg.DescribeGroupsResponse)
 		require.Equal(t, "billing-1", described.Groups[0].Members[0].ClientID)
 
@@ -259,5 +262,20 @@ func TestDescribedClientIDOfAProcessIsTheIDThatItSent(t *testing.T) {
 		_, err = g.Member("billing-1").State()
 		require.Error(t, err)
 		require.NotContains(t, err.Error(), "has taken the place")
+	}, fk.Topic("orders", 1))
+}
+
+func TestDescribedClientIDOfAProcessDuringItsFirstJoin(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		p := k.Go("worker", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil }).Process()
+		m := &rawMember{raw: dialBroker(t, k, "billing-1", p.Addrs()[0]), group: "g", software: "kgo", instance: kmsg.StringPtr("one")}
+		var joining sync.WaitGroup
+		defer joining.Wait()
+		joining.Go(m.joinAndSync)
+		synctest.Wait()
+		s := k.Group("g").State()
+		require.Zero(t, s.Epoch)
+		require.Equal(t, "billing-1", s.Members[0].DescribedClientID)
 	}, fk.Topic("orders", 1))
 }

@@ -34,8 +34,13 @@ func (g *Group) lookUp(name string) (found []MemberState, err error) {
 // its client has sent. The coordinator has the name of the process there, which the messages about
 // unknown members need. It runs on the control loop.
 func (g *Group) describeClients(members []MemberState) {
+	if g.k.IsReal() {
+		return
+	}
 	for i, m := range members {
-		if g.processOf(m) != nil {
+		if sent, ok := g.k.embedded().Processes.SentClientID(g.id, m.ID); ok {
+			members[i].DescribedClientID = sent
+		} else if g.processOf(m) != nil { // its first join has no response yet
 			members[i].DescribedClientID = g.k.embedded().Groups.Clients(g.id).Client(m.ID).Within
 		}
 	}

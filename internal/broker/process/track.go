@@ -67,14 +67,20 @@ func (reg *Registry) initialized(id string, owner *transport.Owner) {
 	}
 }
 
+// SentClientID returns the client.id with which a supervised process has joined as a member.
+func (reg *Registry) SentClientID(group, member string) (id string, ok bool) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	m, ok := reg.members[memberKey{group, member}]
+	return m.clientID, ok
+}
+
 // restoreClientIDs puts the client.id that each member sent into a group's description. The
 // coordinator has the process name instead, which makes assignments repeatable.
 func (reg *Registry) restoreClientIDs(resp protocol.Response) {
 	restore := func(group, id string, clientID *string) {
-		reg.mu.Lock()
-		defer reg.mu.Unlock()
-		if m, ok := reg.members[memberKey{group, id}]; ok {
-			*clientID = m.clientID
+		if sent, ok := reg.SentClientID(group, id); ok {
+			*clientID = sent
 		}
 	}
 	switch resp := resp.(type) {
