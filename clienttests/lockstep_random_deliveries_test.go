@@ -129,7 +129,13 @@ func (r *scriptRun) requireCorrectDeliveries() {
 		return
 	}
 	r.g.RequireNothingSkipped(r.t)
-	r.g.RequireSafeCommits(r.t)
+	if r.mayCommitBackwards { // records still flow during the fault, for the sake of the other assertions
+		for _, finding := range r.g.UnsafeCommits() {
+			require.Contains(r.t, finding, "backwards from offset")
+		}
+	} else {
+		r.g.RequireSafeCommits(r.t)
+	}
 	if r.marks && !r.commitsBeforeHandler() {
 		r.g.RequireHandled(r.t)
 	}

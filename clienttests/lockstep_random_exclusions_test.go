@@ -25,6 +25,7 @@ const (
 	offsetFetchNotRepeated exclusion = "never reads a partition if the coordinator fails before"
 	followersRejoin        exclusion = "followers also rejoin for a new partition"
 	commitsPileUp          exclusion = "slow commits pile up"
+	commitsOvertake        exclusion = "a newer one can overtake them"
 	storesBeforeHandler    exclusion = "stores a record's offset before the handler runs"
 	closeWithPendingEvent  exclusion = "With a rebalance event pending, `Close` can block"
 	unsubscribeWithCommit  exclusion = "After `Unsubscribe`, `Close` does not leave"
@@ -51,6 +52,7 @@ var exclusions = map[exclusion]func(deployment) bool{
 	offsetFetchNotRepeated: clientIs(librdkafkaLibrary),
 	followersRejoin:        func(d deployment) bool { return d.library() == librdkafkaLibrary && !d.usesKIP848() },
 	commitsPileUp:          func(d deployment) bool { return d.shortTimers },
+	commitsOvertake:        func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits != syncCommits },
 	storesBeforeHandler:    func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits == autoCommits },
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
 	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },

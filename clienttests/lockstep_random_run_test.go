@@ -43,6 +43,7 @@ type scriptRun struct {
 	rebalances, interruptions int // at the last checkpoint
 	mayAddRebalance           bool
 	mustReconnect             bool // the step has had a fault of the coordinator
+	mayCommitBackwards        bool // a coordinator has failed, and commitsOvertake applies
 	checkpoints               []checkpoint
 }
 

@@ -324,6 +324,7 @@ func (r *scriptRun) prepareRemoval() {
 
 func (r *scriptRun) prepareCoordinatorFault() {
 	r.mustReconnect = slowReconnect.applies(r.deployment)
+	r.mayCommitBackwards = commitsOvertake.applies(r.deployment)
 	if faultBeforeOffsets.applies(r.deployment) || offsetFetchNotRepeated.applies(r.deployment) || restartBeforeSync.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
 	}
