@@ -61,6 +61,7 @@ type client struct {
 	test     string   // a file of the checkout
 	edits    []string // pairs of old and new text, which fit that file to the user's module
 	needsCgo bool
+	minMinor int // the test needs at least v1.N of the module; 0 if any version will do
 }
 
 // clients is in the order of preference.
@@ -70,7 +71,8 @@ var clients = []client{
 	{name: "kafka-go", module: "github.com/segmentio/kafka-go", adapter: "clients/kafkagotest", test: "examples/kafkatest/kafkago_test.go"},
 	{
 		name: "Shopify/sarama", module: "github.com/Shopify/sarama", test: "clienttests/kafkatest/shopify_test.go",
-		edits: []string{"//go:build long\n\n", ""},
+		edits:    []string{"//go:build long\n\n", ""},
+		minMinor: 19, // it added consumer groups
 	},
 	confluentAt(confluentV2),
 	confluentAt("github.com/confluentinc/confluent-kafka-go"),
@@ -81,14 +83,23 @@ const confluentV2 = "github.com/confluentinc/confluent-kafka-go/v2"
 
 // confluentAt returns confluent-kafka-go under one of its module paths.
 func confluentAt(module string) client {
+	c := client{name: "confluent-kafka-go", module: module, test: "clienttests/kafkatest/confluent_test.go", needsCgo: true}
 	// With the constraint "cgo", go test would omit the user's test silently if cgo is disabled.
-	edits := []string{"//go:build long && cgo && ", "//go:build "}
+	c.edits = []string{"//go:build long && cgo && ", "//go:build "}
 	if module != confluentV2 {
-		edits = append(edits, confluentV2, module, "\tk := fakekafka.Start(t, ",
+		c.minMinor = 4 // it began to include librdkafka
+		c.edits = append(c.edits, confluentV2, module, "\tk := fakekafka.Start(t, ",
 			"\t// Kafka 4 removed request versions that confluent-kafka-go needs up to v1.7.\n"+
 				"\tk := fakekafka.Start(t, fakekafka.Version(\"3.9\"),\n\t\t")
 	}
-	return client{name: "confluent-kafka-go", module: module, test: "clienttests/kafkatest/confluent_test.go", edits: edits, needsCgo: true}
+	return c
+}
+
+// supports reports whether the first test compiles with a version of the client.
+func (c client) supports(version string) bool {
+	var major, minor int
+	_, _ = fmt.Sscanf(version, "v%d.%d", &major, &minor) // the go command has validated it
+	return c.minMinor == 0 || (major == 1 && minor >= c.minMinor)
 }
 
 // firstTest returns the client's test as the user gets it.
@@ -483,17 +494,27 @@ func (p *project) addOmittedRequirements() error {
 	return nil
 }
 
-// client returns the client that the user's module requires. It prefers a direct requirement.
-func (p *project) client() client {
+// client returns the client that the user's module requires. It prefers a direct requirement. It
+// skips a client whose first test would not compile, and returns the reasons.
+func (p *project) client() (chosen client, skipped []string) {
 	for _, indirect := range []bool{false, true} {
 		for _, c := range clients {
-			matches := func(r requirement) bool { return r.Path == c.module && r.Indirect == indirect }
-			if slices.ContainsFunc(p.module.Require, matches) {
-				return c
+			i := slices.IndexFunc(p.module.Require, func(r requirement) bool { return r.Path == c.module && r.Indirect == indirect })
+			if i < 0 {
+				continue
+			}
+			switch v := p.module.Require[i].Version; {
+			case !c.supports(v):
+				skipped = append(skipped, fmt.Sprintf("%s %s, because that test needs v1.%d or later.", c.module, v, c.minMinor))
+			case c.needsCgo && !p.hasCgo:
+				skipped = append(skipped, fmt.Sprintf("%s %s, which needs cgo. To get one, install a C compiler, "+
+					"set CGO_ENABLED=1, delete kafkatest, and run this command again.", c.module, v))
+			default:
+				return c, skipped
 			}
 		}
 	}
-	return clients[0]
+	return clients[0], skipped
 }
 
 // A file is a file of the test module.
@@ -502,7 +523,7 @@ type file struct{ name, text string }
 // create writes a new test module.
 func (p *project) create(out io.Writer) error {
 	omittedErr := p.addOmittedRequirements() // the test module can work without them
-	c := p.client()
+	c, skipped := p.client()
 	test, err := c.firstTest(p.checkout)
 	if err != nil {
 		return err
@@ -543,14 +564,14 @@ func (p *project) create(out io.Writer) error {
 	}
 
 	fmt.Fprintf(out, "Created kafkatest with a first test for %s.\n", c.name)
+	for _, reason := range skipped {
+		fmt.Fprintln(out, "Warning: it has no test for", reason)
+	}
 	printList(out, "It uses newer versions than your go.mod, which is unchanged:", raised)
 	if omittedErr != nil {
 		fmt.Fprintf(out, "Setup cannot check the versions of the modules that your go.mod omits: %v\n", omittedErr)
 	}
 	p.reportGodebug(out, releaseOf(goMod))
-	if c.needsCgo && !p.hasCgo {
-		fmt.Fprintf(out, "Warning: %s does not compile without cgo. Install a C compiler, and set CGO_ENABLED=1.\n", c.name)
-	}
 	return nil
 }
 

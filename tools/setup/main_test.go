@@ -94,7 +94,7 @@ func stubCheckout(t *testing.T) tree {
 	return files
 }
 
-// useProxy makes a folder the only source of modules. It has four minor versions of each.
+// useProxy makes a folder the only source of modules. It has five minor versions of each.
 // example.com/wrapper imports v1.0.0 of sarama and example.com/lib.
 func useProxy(t *testing.T) {
 	proxy := t.TempDir()
@@ -114,7 +114,7 @@ func useProxy(t *testing.T) {
 			major = "v2"
 		}
 		files := tree{}
-		for minor := range 4 {
+		for _, minor := range []int{0, 1, 2, 3, 19} {
 			version := fmt.Sprintf("%s.%d.0", major, minor)
 			var archive bytes.Buffer
 			w := zip.NewWriter(&archive)
@@ -281,14 +281,15 @@ func TestFirstTestWithoutAnAdapter(t *testing.T) {
 		module, version, imported, test string
 		needsKafka3                     bool
 	}{
-		{shopify, "v1.0.0", shopify, "shopify_test.go", true},
+		{shopify, "v1.19.0", shopify, "shopify_test.go", true},
 		{confluent + "/v2", "v2.1.0", confluent + "/v2/kafka", "confluent_test.go", false},
-		{confluent, "v1.2.0", confluent + "/kafka", "confluent_test.go", true},
-		{"gopkg.in/confluentinc/confluent-kafka-go.v1", "v1.2.0", "gopkg.in/confluentinc/confluent-kafka-go.v1/kafka", "confluent_test.go", true},
+		{confluent, "v1.19.0", confluent + "/kafka", "confluent_test.go", true},
+		{"gopkg.in/confluentinc/confluent-kafka-go.v1", "v1.19.0", "gopkg.in/confluentinc/confluent-kafka-go.v1/kafka", "confluent_test.go", true},
 	} {
 		t.Run(c.module, func(t *testing.T) {
 			requires := fmt.Sprintf("require %s %s\nrequire %s v1.2.0 // indirect\n", c.module, c.version, franzGo)
 			r := newRepository(t, ".", tree{"go.mod": billing + requires})
+			t.Setenv("CGO_ENABLED", "1")
 			r.setUp()
 			r.requireLoads()
 			require.Equal(t, c.version, r.version(c.module))
@@ -298,19 +299,27 @@ func TestFirstTestWithoutAnAdapter(t *testing.T) {
 	}
 }
 
-func TestDisabledCgoIsReported(t *testing.T) {
-	for _, c := range []struct {
-		requires, cgo string
-		warns         bool
-	}{
-		{confluent + " v1.2.0", "0", true},
-		{confluent + " v1.2.0", "1", false},
-		{shopify + " v1.2.0", "0", false},
+func TestClientWhoseTestCannotCompileIsSkipped(t *testing.T) {
+	const (
+		noCgo  = "Warning: it has no test for " + confluent + "/v2 v2.1.0, which needs cgo."
+		tooOld = "Warning: it has no test for " + shopify + " v1.3.0, because that test needs v1.19 or later."
+	)
+	for _, c := range []struct{ name, requires, cgo, test, warning string }{
+		{"no cgo", confluent + "/v2 v2.1.0", "0", "franzgo_test.go", noCgo},
+		{"indirect without cgo", confluent + "/v2 v2.1.0 // indirect", "0", "franzgo_test.go", noCgo},
+		{"second client without cgo", confluent + "/v2 v2.1.0\n" + kafkaGo + " v1.2.0 // indirect", "0", "kafkago_test.go", noCgo},
+		{"preferred client without cgo", confluent + "/v2 v2.1.0\n" + shopify + " v1.19.0", "0", "shopify_test.go", ""},
+		{"cgo", confluent + "/v2 v2.1.0 // indirect", "1", "confluent_test.go", ""},
+		{"no consumer groups", shopify + " v1.3.0 // indirect", "1", "franzgo_test.go", tooOld},
+		{"no bundled librdkafka", confluent + " v1.3.0", "1", "franzgo_test.go", "needs v1.4 or later"},
 	} {
-		t.Run(c.requires+" "+c.cgo, func(t *testing.T) {
-			r := newRepository(t, ".", tree{"go.mod": billing + "require " + c.requires})
+		t.Run(c.name, func(t *testing.T) {
+			r := newRepository(t, ".", tree{"go.mod": billing + "require (\n" + c.requires + "\n)\n"})
 			t.Setenv("CGO_ENABLED", c.cgo)
-			require.Equal(t, c.warns, strings.Contains(r.setUp(), "CGO_ENABLED=1"))
+			out := r.setUp()
+			require.Contains(t, r.testModule(), c.test)
+			require.Contains(t, out, c.warning)
+			require.Equal(t, c.warning != "", strings.Contains(out, "Warning"), out)
 		})
 	}
 }
