@@ -327,6 +327,7 @@ type project struct {
 
 	written         []file   // by this run
 	rejectedGodebug []string // the user's lines that the test module cannot have
+	keptGodebug     []string // the lines that override the user's
 
 	workspace     modFile   // empty unless it uses the module
 	siblings      []modFile // the other modules of that workspace
@@ -553,6 +554,7 @@ func (p *project) create(out io.Writer) error {
 	}
 
 	goMod, _ = editReplaceLines(goMod, p.replacements(p.relative))
+	p.keepNeededGodebug()
 	if err := p.dropRejectedGodebug(goMod); err != nil {
 		return err
 	}
@@ -587,6 +589,37 @@ func (p *project) godebugSource() modFile {
 		return p.workspace
 	}
 	return p.module
+}
+
+// neededGodebug has the settings that must be 0, and the release from which that is their default.
+var neededGodebug = []struct {
+	key     string
+	release int
+}{
+	{"asynctimerchan", 23}, // synctest panics with older timers
+	{"httpmuxgo121", 22},   // the routes of the HTTP API and the schema registry have methods and wildcards
+}
+
+// keepNeededGodebug overrides the user's settings that would break a part of fakekafka.
+func (p *project) keepNeededGodebug() {
+	for _, f := range []*modFile{&p.module, &p.workspace} {
+		for _, needed := range neededGodebug {
+			setting := needed.key + "=0"
+			hasKey := func(s string) bool { return strings.HasPrefix(s, needed.key+"=") }
+			isOlderDefault := func(s string) bool {
+				v, isDefault := strings.CutPrefix(s, "default=go")
+				return isDefault && releaseOf("go "+v) < needed.release
+			}
+			differs := slices.ContainsFunc(f.godebug, hasKey) || slices.ContainsFunc(f.godebug, isOlderDefault)
+			if !differs || slices.Contains(f.godebug, setting) {
+				continue
+			}
+			f.godebug = append(slices.DeleteFunc(f.godebug, hasKey), setting)
+			if line := "godebug " + setting; !slices.Contains(p.keptGodebug, line) {
+				p.keptGodebug = append(p.keptGodebug, line)
+			}
+		}
+	}
 }
 
 // dropRejectedGodebug moves the settings that the toolchain of the test module rejects to
@@ -628,7 +661,7 @@ func withGodebug(text string, settings []string) string {
 // reportGodebug prints how the GODEBUG defaults of a new test module differ from the user's.
 func (p *project) reportGodebug(out io.Writer, release int) {
 	printList(out, "Its Go release rejects these lines, so it omits them:", p.rejectedGodebug)
-	// Setup adds no "default" setting for an older go line, because bubbles need that of Go 1.23 or later.
+	printList(out, "It overrides your settings with these lines, because fakekafka needs them:", p.keptGodebug)
 	source := p.godebugSource()
 	selectsDefaults := slices.ContainsFunc(source.godebug, func(s string) bool { return strings.HasPrefix(s, "default=") })
 	if source.release < release && !selectsDefaults {
@@ -650,7 +683,7 @@ func (p *project) reportMissingGodebug(out io.Writer, name string, settings []st
 			missing = append(missing, "godebug "+setting)
 		}
 	}
-	printList(out, path.Join(testFolder, name)+" lacks these lines of your project:", missing)
+	printList(out, path.Join(testFolder, name)+" lacks these lines, which a new test module would have:", missing)
 }
 
 // checkFolder fails if the test module would take Go files away from the user's module. It accepts
@@ -765,6 +798,7 @@ func (p *project) update(out io.Writer) (bool, error) {
 	if !strings.Contains(string(old), rootModule) {
 		return false, fmt.Errorf("%s belongs to a module that does not use fakekafka; rename its folder", name)
 	}
+	p.keepNeededGodebug()
 	if err := p.dropRejectedGodebug(string(old)); err != nil {
 		return false, err
 	}

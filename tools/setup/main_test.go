@@ -371,6 +371,36 @@ func TestGodebugLinesAreCopied(t *testing.T) {
 	}
 }
 
+func TestGodebugSettingsThatFakekafkaNeedsAreKept(t *testing.T) {
+	for _, c := range []struct {
+		name, kept, copied string
+		files              tree
+	}{
+		{"Go 1.21", "asynctimerchan=0\n\tgodebug httpmuxgo121=0", "tlsrsakex=1", tree{"go.mod": billing + "godebug default=go1.21\n"}},
+		{"Go 1.22", "asynctimerchan=0", "tls3des=1", tree{"go.mod": billing + "godebug default=go1.22\n"}},
+		{"Go 1.23", "", "randseednop=0", tree{"go.mod": billing + "godebug default=go1.23\n"}},
+		{"same value", "", "tls3des=1", tree{"go.mod": billing + "godebug default=go1.22\ngodebug asynctimerchan=0\n"}},
+		{"go.mod", "asynctimerchan=0", "panicnil=1", tree{"go.mod": billing + "godebug asynctimerchan=1\ngodebug panicnil=1\n"}},
+		{"go.work", "httpmuxgo121=0", "", tree{"go.mod": billing, "go.work": "go 1.23\nuse .\ngodebug httpmuxgo121=1\n"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRepository(t, ".", c.files)
+			out := r.setUp()
+			r.requireLoads()
+			settings := r.defaultGODEBUG()
+			require.NotContains(t, settings, "asynctimerchan=1")
+			require.NotContains(t, settings, "httpmuxgo121=1")
+			require.Contains(t, settings, c.copied)
+			if c.kept == "" {
+				require.NotContains(t, out, "fakekafka needs")
+			} else {
+				require.Contains(t, out, "fakekafka needs them:\n\tgodebug "+c.kept+"\n")
+			}
+			require.NotContains(t, r.setUp(), "godebug")
+		})
+	}
+}
+
 func TestOtherGodebugDefaultsAreReported(t *testing.T) {
 	for lines, differs := range map[string]bool{"go 1.25.3": true, "go 1.26": false, "go 1.24\ngodebug default=go1.23": false} {
 		t.Run(lines, func(t *testing.T) {
@@ -392,8 +422,8 @@ func TestSecondRunReportsNewGodebugLines(t *testing.T) {
 	r := newRepository(t, ".", tree{"go.mod": billing + "godebug panicnil=1\n"})
 	r.setUp()
 	want := r.testModule()
-	tree{"go.mod": billing + "godebug panicnil=1\ngodebug asynctimerchan=1\n"}.write(t, r.dir)
-	require.Contains(t, r.setUp(), "kafkatest/go.mod lacks these lines of your project:\n\tgodebug asynctimerchan=1\nThe replace")
+	tree{"go.mod": billing + "godebug panicnil=1\ngodebug randseednop=0\n"}.write(t, r.dir)
+	require.Contains(t, r.setUp(), "kafkatest/go.mod lacks these lines, which a new test module would have:\n\tgodebug randseednop=0\nThe replace")
 	require.Equal(t, want, r.testModule())
 }
 
