@@ -12,6 +12,8 @@ const (
 	kafkaGo = goroutines.KafkaGo
 	sarama  = goroutines.Sarama
 	shopify = goroutines.ShopifySarama
+
+	goMetrics = "github.com/rcrowley/go-metrics"
 )
 
 const useTCP = "use fakekafka.Start instead of Bubble"
@@ -57,7 +59,7 @@ var obstacles = []obstacle{
 
 	{systemCall, nil, "Wait for other programs, files and name lookups outside the bubble, or " + useTCP + "."},
 
-	{outside, []string{"github.com/rcrowley/go-metrics"}, "sarama's metrics use a global ticker. " +
+	{outside, []string{goMetrics}, "sarama's metrics use a global ticker. " +
 		"Call saramatest.Configure(k, name, config) after all other settings, or set metrics.UseNilMetrics = true before creating a client."},
 	{outside, []string{shopify}, shopifyAdvice},
 	{outside, []string{sarama}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +

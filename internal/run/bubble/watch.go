@@ -20,6 +20,8 @@ var defaultLimits = limits{interval: time.Second, clientLock: 2 * time.Second, o
 
 func (l limits) of(s Snapshot) time.Duration {
 	switch {
+	case slices.ContainsFunc(s.waiting(outside), func(g goroutine) bool { return g.blockedIn(goMetrics) }):
+		return l.clientLock // that goroutine never ends, and its tick restarts the count every 5 s
 	case s.Locked() && !slices.ContainsFunc(s.blockers(), func(g goroutine) bool { return obstacleOf(g).code == nil }):
 		return l.clientLock
 	case s.othersBusy && len(s.waiting(lock, outside)) > 0:
