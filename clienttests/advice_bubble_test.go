@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/rcrowley/go-metrics"
 	kafkago "github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -39,12 +40,13 @@ var bubbleRemedies = map[string]bubbleClient{
 			addrs, config.Net.Proxy.Dialer = []string{outside}, new(net.Dialer)
 			config.Consumer.MaxWaitTime, config.Net.ReadTimeout = time.Minute, time.Hour
 		}
-		consumer, err := sarama.NewConsumer(addrs, config)
-		require.NoError(t, err)
-		t.Cleanup(func() { consumer.Close() })
-		partition, err := consumer.ConsumePartition("orders", 0, sarama.OffsetOldest)
-		require.NoError(t, err)
-		t.Cleanup(func() { partition.Close() })
+		consumeOrdersWithSarama(t, addrs, config)
+	},
+	"set metrics.UseNilMetrics = true before creating a client": func(t *testing.T, k *fakekafka.Cluster, _ string, follows bool) {
+		metrics.UseNilMetrics = follows
+		config := sarama.NewConfig()
+		config.Net.Proxy.Enable, config.Net.Proxy.Dialer = true, clusterDialer{k}
+		consumeOrdersWithSarama(t, k.Addrs(), config)
 	},
 	"set Dialer.DialFunc and Transport.Dial to k.DialContext": func(t *testing.T, k *fakekafka.Cluster, outside string, follows bool) {
 		config := kafkago.ReaderConfig{Brokers: []string{outside}, Topic: "orders", MaxWait: time.Minute}
@@ -58,6 +60,15 @@ var bubbleRemedies = map[string]bubbleClient{
 		_, err := r.FetchMessage(ctx)
 		require.ErrorIs(t, err, context.DeadlineExceeded)
 	},
+}
+
+func consumeOrdersWithSarama(t *testing.T, addrs []string, config *sarama.Config) {
+	consumer, err := sarama.NewConsumer(addrs, config)
+	require.NoError(t, err)
+	t.Cleanup(func() { consumer.Close() })
+	partition, err := consumer.ConsumePartition("orders", 0, sarama.OffsetOldest)
+	require.NoError(t, err)
+	t.Cleanup(func() { partition.Close() })
 }
 
 // Each run has a process of its own, because a frozen bubble fails its test and never ends.

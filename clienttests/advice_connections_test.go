@@ -91,6 +91,28 @@ func checkSecurityRemedies(t *testing.T, send func(context.Context, login) error
 	}
 }
 
+func TestAdviceOnTLSInsideTLSWithSarama(t *testing.T) {
+	t.Parallel()
+	const advice = "set up TLS in either its dialer or its configuration, not both"
+	for name, keepsDialer := range map[string]bool{"dialer": true, "configuration": false} {
+		checkRemedy(t, name, advice, func(t *testing.T, _ *fakekafka.Cluster, l login, follows bool) {
+			config := sarama.NewConfig()
+			config.Producer.Return.Successes, config.Metadata.Retry.Max = true, 0
+			config.Net.Proxy.Enable, config.Net.Proxy.Dialer = !follows || keepsDialer, &tls.Dialer{Config: l.tls}
+			config.Net.TLS.Enable, config.Net.TLS.Config = !follows || !keepsDialer, l.tls
+			producer, err := sarama.NewSyncProducer([]string{l.addr}, config)
+			if !follows {
+				require.Error(t, err)
+				return
+			}
+			require.NoError(t, err)
+			defer producer.Close()
+			_, _, err = producer.SendMessage(&sarama.ProducerMessage{Topic: loginTopic, Value: sarama.StringEncoder("hello")})
+			require.NoError(t, err)
+		}, fakekafka.TLS(nil))
+	}
+}
+
 func TestAdviceOnVersionsWithSarama(t *testing.T) {
 	t.Parallel()
 	for advice, row := range map[string]struct {

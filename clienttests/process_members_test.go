@@ -279,6 +279,28 @@ func TestFailureExplainsPauseThatReachedOtherMembers(t *testing.T) {
 			require.Contains(t, failure(t, g), `the pause of member worker-0 reached 3 members, in group g, group h: they share the client ID "worker-0"`)
 		})
 	})
+	for name, second := range map[string]string{"franz-go with one client ID": "a", "franz-go with two client IDs": "b"} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+				for group, id := range map[string]string{"g": "a", "h": second} {
+					cl, err := kgo.NewClient(kgo.SeedBrokers(k.Addrs()...), kgo.Dialer(k.DialContext),
+						kgo.ClientID(id), kgo.ConsumerGroup(group), kgo.ConsumeTopics("in"))
+					require.NoError(t, err)
+					t.Cleanup(cl.Close)
+					k.Group(group).AwaitStable(t, 1)
+				}
+				g := k.Group("g")
+				g.Member("a").Pause()
+				defer g.Member("a").Resume()
+				if second == "a" {
+					require.Contains(t, failure(t, g), "give each client its own")
+					return
+				}
+				require.NotContains(t, failure(t, g), "reached")
+				k.Group("h").AwaitFetching(t)
+			})
+		})
+	}
 	t.Run("process", func(t *testing.T) {
 		inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 			g, _ := startTwoByTwo(t, k)
