@@ -60,7 +60,7 @@ var obstacles = []obstacle{
 	{systemCall, nil, "Wait for other programs, files and name lookups outside the bubble, or " + useTCP + "."},
 
 	{outside, []string{goMetrics}, "sarama's metrics use a global ticker. " +
-		"Call saramatest.Configure(k, name, config) after all other settings, or set metrics.UseNilMetrics = true before creating a client."},
+		"With IBM/sarama, call saramatest.Configure(k, name, config) after all other settings. Otherwise set metrics.UseNilMetrics = true before creating a client."},
 	{outside, []string{shopify}, shopifyAdvice},
 	{outside, []string{sarama}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +
 		"Call saramatest.Configure(k, name, config), and do not run sarama in parallel tests."},

@@ -235,6 +235,7 @@ func TestAdviceAndLimitDependOnTheCaller(t *testing.T) {
 		{"IO wait", []string{read, "billing.onRevoke", "github.com/twmb/franz-go/pkg/kgo.(*groupConsumer).revoke"}, "other sockets", 5 * time.Second},
 		{"IO wait", []string{read, "net/http.(*persistConn).readLoop"}, "HTTP", 5 * time.Second},
 		{"chan receive", []string{"github.com/rcrowley/go-metrics.(*meterArbiter).tick"}, "UseNilMetrics", 2 * time.Second},
+		{"chan receive", []string{"github.com/rcrowley/go-metrics.(*meterArbiter).tick"}, "With IBM/sarama", 2 * time.Second}, // Shopify/sarama has it too
 	} {
 		g := fake(t, 7, c.state, c.calls...)
 		s := snapshotOf(3, []goroutine{g})
