@@ -142,7 +142,8 @@ func (t *topicDiscards) add(d Discard) (ok bool) {
 func (ds *Discards) limitMissing(topic string) {
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
-	if ds.missing = append(ds.missing, topic); len(ds.missing) > maxMissingTopics {
+	ds.missing = append(ds.missing, topic)
+	if len(ds.missing) > maxMissingTopics {
 		ds.remove(ds.missing[0], func(d Discard) bool { return d.Kind == LookupFailed })
 		ds.missing = ds.missing[1:]
 	}
@@ -168,7 +169,8 @@ func (ds *Discards) remove(topic string, selects func(Discard) bool) {
 	t := entry.(*topicDiscards)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.list = slices.DeleteFunc(t.list, selects); len(t.list) == 0 {
+	t.list = slices.DeleteFunc(t.list, selects)
+	if len(t.list) == 0 {
 		t.gone = true
 		ds.byTopic.CompareAndDelete(topic, t)
 	}

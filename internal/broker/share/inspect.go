@@ -17,7 +17,8 @@ func (p *partition) locked(fn func(metadata.Locked)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.source.WithLock(func(l metadata.Locked) {
-		if p.noteLost(l.Log()); p.state != nil {
+		p.noteLost(l.Log())
+		if p.state != nil {
 			p.state.FollowLogStart(l.Log().LogStart())
 		}
 		fn(l)

@@ -45,7 +45,8 @@ func checkNoTitle(data []byte) error {
 		if lines > 0 && startsRecords(bytes.TrimSpace(line)) {
 			return fmt.Errorf("the input has text above its JSON; remove the lines before %.40q", line)
 		}
-		if lines++; lines > maxTitleLines {
+		lines++
+		if lines > maxTitleLines {
 			break
 		}
 	}
