@@ -114,12 +114,10 @@ func (co *Groups) NoteRejectedCommit(r *transport.Request, response protocol.Res
 func hasOnlyCoordinatorErrors(resp *kmsg.OffsetCommitResponse) (found bool) {
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			switch wire.Code(p.ErrorCode) {
-			case wire.NotCoordinator, wire.CoordinatorNotAvailable, wire.CoordinatorLoadInProgress:
-				found = true
-			default:
+			if !protocol.IsCoordinatorError(wire.Code(p.ErrorCode)) {
 				return false
 			}
+			found = true
 		}
 	}
 	return found

@@ -65,6 +65,9 @@ func coordinatorErrors() []wire.Code {
 	return []wire.Code{wire.CoordinatorLoadInProgress, wire.CoordinatorNotAvailable, wire.NotCoordinator}
 }
 
+// IsCoordinatorError reports whether a code means that the broker is not the coordinator, or not yet.
+func IsCoordinatorError(code wire.Code) bool { return slices.Contains(coordinatorErrors(), code) }
+
 // groupErrors are for requests to a group's coordinator.
 func groupErrors() []wire.Code {
 	return with(coordinatorErrors(), wire.GroupAuthorizationFailed, wire.InvalidGroupID)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -63,10 +63,8 @@ const rediscoveryLimit = 10 * time.Second
 // before a time.
 func (g Group) coordinatorErrorBefore(name string, at time.Time) (journal.ClientError, bool) {
 	isCause := func(e journal.ClientError) bool {
-		isCoordinators := e.Code == wire.NotCoordinator || e.Code == wire.CoordinatorNotAvailable ||
-			e.Code == wire.CoordinatorLoadInProgress
 		isRecent := !e.First.After(at) && at.Sub(e.At) < rediscoveryLimit
-		return isCoordinators && isRecent && e.Group == display.Bounded(g.id)
+		return protocol.IsCoordinatorError(e.Code) && isRecent && e.Group == display.Bounded(g.id)
 	}
 	for client, all := range g.Broker.Journal.Clients.Errors(g.Scope) {
 		if i := slices.IndexFunc(all, isCause); i >= 0 && client.Name == display.Bounded(name) {

@@ -12,7 +12,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// This file explains the failures that librdkafka causes in a correct application.
+// This file explains why a wait can fail for a correct application of librdkafka. auto_commits.go
+// explains the findings of assertions.
 
 // abandonedOffsetFetches lists the members that have no position, because their client has given up
 // an OffsetFetch request.
