@@ -13,7 +13,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// The tests in the parent folder commit with a current sarama, which is the third remedy.
+// TestCannotCommitByDefault shows the advice. The tests in the parent folder commit with a current
+// sarama, which is the third remedy.
 func TestAdviceOnCommits(t *testing.T) {
 	t.Parallel()
 	start := func(t *testing.T, release string, retention time.Duration) *fakekafka.Cluster {
@@ -26,14 +27,6 @@ func TestAdviceOnCommits(t *testing.T) {
 		startMember(t, k, config)
 		return k
 	}
-	t.Run("rejected", func(t *testing.T) {
-		k := start(t, "4.3", 0)
-		require.Eventually(t, func() bool { return len(k.Diagnoses()) > 0 }, time.Minute, 10*time.Millisecond)
-		requireDiagnosis(t, k, "OffsetCommit v1 is not served")
-		requireDiagnosis(t, k, "set Consumer.Offsets.Retention")
-		requireDiagnosis(t, k, `pass fakekafka.Version("3.9")`)
-		require.NotContains(t, k.Diagnoses()[0].Message, "Config.Version")
-	})
 	t.Run("Retention", func(t *testing.T) { start(t, "4.3", 24*time.Hour).Group("billing").AwaitLag(t, 0) })
 	t.Run("Kafka 3", func(t *testing.T) { start(t, "3.9", 0).Group("billing").AwaitLag(t, 0) })
 }

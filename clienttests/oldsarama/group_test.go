@@ -93,12 +93,20 @@ func TestProducesJoinsAndCommitsOn39(t *testing.T) {
 	require.Len(t, g.Skipped(), 1)
 }
 
-// Kafka 4 closes the connection for each OffsetCommit v1.
+// Kafka 4 closes the connection for each OffsetCommit v1. The test has no member, because this version
+// of sarama has a data race if it reconnects beside a heartbeat.
 func TestCannotCommitByDefault(t *testing.T) {
 	t.Parallel()
+	for _, version := range []sarama.KafkaVersion{sarama.DefaultVersion, sarama.V2_1_0_0} {
+		t.Run(version.String(), func(t *testing.T) { requireRejectedCommit(t, version) })
+	}
+}
+
+func requireRejectedCommit(t *testing.T, version sarama.KafkaVersion) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	require.NoError(t, produce(k.Bootstrap(), "orders", sarama.NewConfig(), "a"))
 	config := sarama.NewConfig()
+	config.Version = version
 	config.Consumer.Return.Errors = true
 	client, err := sarama.NewClient([]string{k.Bootstrap()}, config)
 	require.NoError(t, err)
@@ -114,6 +122,10 @@ func TestCannotCommitByDefault(t *testing.T) {
 	require.ErrorIs(t, <-partition.Errors(), io.EOF)
 	_, committed := k.Group("billing").Committed("orders", 0)
 	require.False(t, committed)
+	requireDiagnosis(t, k, "OffsetCommit v1 is not served")
+	requireDiagnosis(t, k, "set Consumer.Offsets.Retention")
+	requireDiagnosis(t, k, `pass fakekafka.Version("3.9")`)
+	require.NotContains(t, k.Diagnoses()[0].Message, "Config.Version")
 }
 
 func TestOldMessageFormatIsDiagnosed(t *testing.T) {
