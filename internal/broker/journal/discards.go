@@ -18,8 +18,8 @@ import (
 
 // The limits of Discards. The oldest entries make room.
 const (
-	maxDiscardsOfKind = 16   // for each topic
-	maxMissingTopics  = 1024 // the names that only a failed lookup has added
+	maxDiscardsOfKind = 16  // for each topic
+	maxMissingTopics  = 512 // the names that only a failed lookup has added
 )
 
 // DiscardKind is what the broker has discarded or rejected. Each comment lists the fields of Discard
