@@ -34,6 +34,7 @@ const (
 	stickyWithRandomIDs    exclusion = "depends on the hashes of member IDs"
 	restartBeforeSync      exclusion = "if its broker restarts before it has read its assignment"
 	rejoinAfterRebootstrap exclusion = "can rejoin after all brokers were down"
+	discardsFirstJoin      exclusion = "can discard the response to its first JoinGroup"
 	removalBeforeOffsets   exclusion = "can throw `UnknownMemberIdException`"
 	commitRacesWithPoll    exclusion = "can include records that `poll` has just returned"
 )
@@ -63,6 +64,7 @@ var exclusions = map[exclusion]func(deployment) bool{
 	stickyWithRandomIDs:    clientIs("Java cooperative-sticky"),
 	restartBeforeSync:      func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
 	rejoinAfterRebootstrap: func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
+	discardsFirstJoin:      func(d deployment) bool { return d.library() == javaLibrary && d.static && !d.usesKIP848() },
 	removalBeforeOffsets:   clientIs("Java KIP-848"),
 	commitRacesWithPoll:    func(d deployment) bool { return d.client.name == "Java KIP-848" && d.commits == autoCommits },
 }

@@ -74,6 +74,7 @@ var scriptSteps = []scriptStep{
 		r.expire()
 		r.settle(in)
 		member.Resume()
+		r.prepareReturn(in)
 	}},
 	{"rebalance", always, func(r *scriptRun, _ *scriptInstance) { r.g.Rebalance() }},
 	{"skip time", always, func(r *scriptRun, _ *scriptInstance) { r.expire() }},
@@ -234,6 +235,7 @@ func (r *scriptRun) evict(in *scriptInstance) {
 	r.prepareRemoval()
 	r.g.Member(in.clientID()).Evict()
 	r.settle(in)
+	r.prepareReturn(in)
 }
 
 func (r *scriptRun) fence(in *scriptInstance) {
@@ -264,6 +266,7 @@ func (r *scriptRun) rejectCommit(in *scriptInstance) {
 	commit.Release()
 	r.settle(in)
 	r.withoutFlow(r.catchUp)
+	r.prepareReturn(in)
 }
 
 func (r *scriptRun) addPartitions() {
@@ -319,6 +322,15 @@ func (r *scriptRun) prepareExpiry() {
 func (r *scriptRun) prepareRemoval() {
 	if removalBeforeOffsets.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
+	}
+}
+
+// prepareReturn lets lockstep reject the first join of each removed member, so that the next wait
+// admits a later one.
+func (r *scriptRun) prepareReturn(in *scriptInstance) {
+	if discardsFirstJoin.applies(r.deployment) {
+		joins := r.k.Requests(fakekafka.JoinGroup).From(in.clientID())
+		joins.AwaitCount(r.t, joins.Count()+2*in.size)
 	}
 }
 
