@@ -185,7 +185,8 @@ func (r *scriptRun) stallRequests() {
 		fakekafka.ConsumerGroupHeartbeat, fakekafka.OffsetFetch, fakekafka.ListOffsets, fakekafka.OffsetCommit,
 	} {
 		// These requests come every 10 ms, so a delay of each would be longer than their interval.
-		isFrequent := commitsPileUp.applies(r.deployment) && (api == fakekafka.Heartbeat || api == fakekafka.OffsetCommit)
+		isFrequent := (api == fakekafka.OffsetCommit && commitsPileUp.applies(r.deployment)) ||
+			(api == fakekafka.Heartbeat && heartbeatsPileUp.applies(r.deployment))
 		r.k.On(api).Optional().Before(func(*fakekafka.Call) {
 			if !isFrequent || rand.N(30) == 0 {
 				r.delays.stall()

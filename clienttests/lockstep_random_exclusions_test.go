@@ -34,6 +34,7 @@ const (
 	stickyWithRandomIDs    exclusion = "depends on the hashes of member IDs"
 	restartBeforeSync      exclusion = "if its broker restarts before it has read its assignment"
 	rejoinAfterRebootstrap exclusion = "can rejoin after all brokers were down"
+	heartbeatsPileUp       exclusion = "slow heartbeats also pile up"
 	discardsFirstJoin      exclusion = "can discard the response to its first JoinGroup"
 	removalBeforeOffsets   exclusion = "can throw `UnknownMemberIdException`"
 	commitRacesWithPoll    exclusion = "can include records that `poll` has just returned"
@@ -52,11 +53,14 @@ var exclusions = map[exclusion]func(deployment) bool{
 
 	offsetFetchNotRepeated: clientIs(librdkafkaLibrary),
 	followersRejoin:        func(d deployment) bool { return d.library() == librdkafkaLibrary && !d.usesKIP848() },
-	commitsPileUp:          func(d deployment) bool { return d.shortTimers },
 	commitsOvertake:        func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits != syncCommits },
 	storesBeforeHandler:    func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits == autoCommits },
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
 	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },
+	commitsPileUp: func(d deployment) bool {
+		isJavas := d.library() == javaLibrary && d.commits == autoCommits && !d.usesKIP848()
+		return d.shortTimers && (isJavas || (d.library() == librdkafkaLibrary && d.commits != syncCommits))
+	},
 	unsubscribeWithCommit: func(d deployment) bool {
 		return d.client.name == "librdkafka cooperative-sticky" && d.commits != syncCommits
 	},
@@ -64,6 +68,7 @@ var exclusions = map[exclusion]func(deployment) bool{
 	stickyWithRandomIDs:    clientIs("Java cooperative-sticky"),
 	restartBeforeSync:      func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
 	rejoinAfterRebootstrap: func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
+	heartbeatsPileUp:       func(d deployment) bool { return d.library() == javaLibrary && d.shortTimers && !d.usesKIP848() },
 	discardsFirstJoin:      func(d deployment) bool { return d.library() == javaLibrary && d.static && !d.usesKIP848() },
 	removalBeforeOffsets:   clientIs("Java KIP-848"),
 	commitRacesWithPoll:    func(d deployment) bool { return d.client.name == "Java KIP-848" && d.commits == autoCommits },

@@ -157,8 +157,13 @@ var scriptSteps = []scriptStep{
 		r.settle(in)
 	}},
 	{"restart a broker", ifSeveralBrokers, func(r *scriptRun, _ *scriptInstance) {
-		r.prepareCoordinatorFault()
-		r.withoutFlow(func() { r.k.Broker(1 + r.random.IntN(r.brokers)).Restart() })
+		id := 1 + r.random.IntN(r.brokers)
+		if id == r.g.Coordinator() {
+			r.prepareCoordinatorFault()
+		} else {
+			r.prepareBrokerFault()
+		}
+		r.withoutFlow(func() { r.k.Broker(id).Restart() })
 	}},
 
 	{"pause briefly", ifNative, func(r *scriptRun, in *scriptInstance) {
@@ -335,8 +340,12 @@ func (r *scriptRun) prepareReturn(in *scriptInstance) {
 }
 
 func (r *scriptRun) prepareCoordinatorFault() {
-	r.mustReconnect = slowReconnect.applies(r.deployment)
 	r.mayCommitBackwards = commitsOvertake.applies(r.deployment)
+	r.prepareBrokerFault()
+}
+
+func (r *scriptRun) prepareBrokerFault() {
+	r.mustReconnect = slowReconnect.applies(r.deployment)
 	if faultBeforeOffsets.applies(r.deployment) || offsetFetchNotRepeated.applies(r.deployment) || restartBeforeSync.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
 	}
