@@ -129,7 +129,8 @@ func (r *scriptRun) requireCorrectDeliveries() {
 		return
 	}
 	r.g.RequireNothingSkipped(r.t)
-	if r.mayCommitBackwards { // records still flow during the fault, for the sake of the other assertions
+	// The scripts do not avoid these two causes, so that the other assertions still meet them.
+	if r.mayCommitBackwards || heartbeatTimesOut.applies(r.deployment) {
 		for _, finding := range r.g.UnsafeCommits() {
 			require.Contains(r.t, finding, "backwards from offset")
 		}

@@ -26,6 +26,7 @@ const (
 	followersRejoin        exclusion = "followers also rejoin for a new partition"
 	commitsPileUp          exclusion = "slow commits pile up"
 	commitsOvertake        exclusion = "a newer one can overtake them"
+	heartbeatTimesOut      exclusion = "A heartbeat that waits 5 s behind them times out"
 	storesBeforeHandler    exclusion = "stores a record's offset before the handler runs"
 	closeWithPendingEvent  exclusion = "With a rebalance event pending, `Close` can block"
 	unsubscribeWithCommit  exclusion = "After `Unsubscribe`, `Close` does not leave"
@@ -60,6 +61,9 @@ var exclusions = map[exclusion]func(deployment) bool{
 	commitsPileUp: func(d deployment) bool {
 		isJavas := d.library() == javaLibrary && d.commits == autoCommits && !d.usesKIP848()
 		return d.shortTimers && (isJavas || (d.library() == librdkafkaLibrary && d.commits != syncCommits))
+	},
+	heartbeatTimesOut: func(d deployment) bool {
+		return d.client.name == "librdkafka KIP-848" && d.shortTimers && d.commits != syncCommits
 	},
 	unsubscribeWithCommit: func(d deployment) bool {
 		return d.client.name == "librdkafka cooperative-sticky" && d.commits != syncCommits
