@@ -251,10 +251,19 @@ func (r *scriptRun) fence(in *scriptInstance) {
 		r.account.allowFailure(in)
 	}
 	r.g.Member(in.clientID()).Fence()
-	if cannotRejoin {
-		r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
-		r.restart(in)
+	if !cannotRejoin {
+		return
 	}
+	r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
+	if r.supervised || in.client.name != "Java KIP-848" {
+		r.restart(in)
+		return
+	}
+	// The fenced client does not leave, and its replacement would fail with UNRELEASED_INSTANCE_ID.
+	r.stop(in)
+	r.expire()
+	r.settle(in)
+	r.startPlain(in)
 }
 
 // rejectCommit evicts a member whose commit is held.
