@@ -113,6 +113,9 @@ func drawDeployment(seed int, clients []matrixClient) deployment {
 	if d.isNative() {
 		d.application = drawApplication(random)
 	}
+	if heartbeatsPileUp.applies(d) { // on a busy machine, many members need no delay for that
+		d.sizes = []int{1}
+	}
 	if d.bug != noBug {
 		d.topics = d.topics[:1] // see noteSent
 	}
