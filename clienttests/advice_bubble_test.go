@@ -5,6 +5,8 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"runtime"
+	"runtime/debug"
 	"testing"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kafkagotest"
 	"github.com/fakekafka/fakekafka/clients/saramatest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
@@ -60,6 +63,65 @@ var bubbleRemedies = map[string]bubbleClient{
 		_, err := r.FetchMessage(ctx)
 		require.ErrorIs(t, err, context.DeadlineExceeded)
 	},
+	"Call saramatest.Configure after all other settings": func(t *testing.T, k *fakekafka.Cluster, _ string, follows bool) {
+		config := sarama.NewConfig()
+		addrs := saramatest.Configure(k, "worker", config)
+		config.Consumer.MaxWaitTime = time.Second // a heartbeat then waits for the lock of a waiting fetch
+		if follows {
+			addrs = saramatest.Configure(k, "worker", config)
+		}
+		group, err := sarama.NewConsumerGroup(addrs, "billing", config)
+		require.NoError(t, err)
+		untilTestEnds(t, func(ctx context.Context) { _ = group.Consume(ctx, []string{"orders"}, new(lockingMember)) }, group.Close)
+	},
+	"Call kafkagotest.ConfigureReader, which keeps heartbeats and commits apart": func(t *testing.T, k *fakekafka.Cluster, _ string, follows bool) {
+		config := kafkago.ReaderConfig{GroupID: "billing", Topic: "orders", HeartbeatInterval: time.Second}
+		if follows {
+			kafkagotest.ConfigureReader(k, "worker", &config)
+		} else {
+			config.Brokers, config.Dialer = k.Addrs(), &kafkago.Dialer{DialFunc: k.DialContext}
+		}
+		r := kafkago.NewReader(config)
+		t.Cleanup(func() { r.Close() })
+		k.Topic("orders").Produce(fakekafka.V("hello"))
+		k.On(fakekafka.OffsetCommit).Delay(2 * time.Second) // a heartbeat is due meanwhile
+		_, err := r.ReadMessage(t.Context())
+		require.NoError(t, err)
+	},
+	saramaPoolAdvice: func(t *testing.T, k *fakekafka.Cluster, _ string, follows bool) {
+		config := sarama.NewConfig()
+		config.Producer.Flush.Frequency = time.Second // SendMessage then waits for time
+		if follows {
+			saramatest.Configure(k, "worker", config)
+		} else {
+			config.Net.Proxy.Enable, config.Net.Proxy.Dialer = true, clusterDialer{k}
+		}
+		producePaymentsWithSarama(t, k.Addrs(), config)
+		consumeOrdersWithSarama(t, k.Addrs(), config)
+	},
+}
+
+const saramaPoolAdvice = "Call saramatest.Configure(k, name, config), and do not run sarama in parallel tests"
+
+// fillSaramasPool leaves channels in the global pool, as an earlier test without a bubble does.
+func fillSaramasPool(t *testing.T, addr string) {
+	metrics.UseNilMetrics = true // the meters would freeze the bubble first
+	debug.SetGCPercent(-1)       // a collection would empty the pool
+	runtime.GOMAXPROCS(1)        // each processor has its own part of the pool
+	producePaymentsWithSarama(t, []string{addr}, sarama.NewConfig())
+}
+
+// producePaymentsWithSarama sends many records, because the race detector drops some items of a pool.
+func producePaymentsWithSarama(t *testing.T, addrs []string, config *sarama.Config) {
+	config.Producer.Return.Successes = true
+	producer, err := sarama.NewSyncProducer(addrs, config)
+	require.NoError(t, err)
+	defer producer.Close()
+	records := make([]*sarama.ProducerMessage, 50)
+	for i := range records {
+		records[i] = &sarama.ProducerMessage{Topic: "payments", Value: sarama.StringEncoder("hello")}
+	}
+	require.NoError(t, producer.SendMessages(records))
 }
 
 func consumeOrdersWithSarama(t *testing.T, addrs []string, config *sarama.Config) {
@@ -75,17 +137,20 @@ func consumeOrdersWithSarama(t *testing.T, addrs []string, config *sarama.Config
 func TestAdviceOnFrozenBubbles(t *testing.T) {
 	const adviceVariable, followsVariable, outsideVariable = "BUBBLE_ADVICE", "BUBBLE_FOLLOWS", "BUBBLE_OUTSIDE"
 	if connect := bubbleRemedies[os.Getenv(adviceVariable)]; connect != nil {
+		if os.Getenv(adviceVariable) == saramaPoolAdvice {
+			fillSaramasPool(t, os.Getenv(outsideVariable))
+		}
 		fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 			connect(t, k, os.Getenv(outsideVariable), os.Getenv(followsVariable) != "")
 			time.Sleep(10 * time.Second)
 			require.NotZero(t, k.Requests(fakekafka.Fetch).Count())
-		}, fakekafka.Topic("orders", 1))
+		}, fakekafka.Topic("orders", 1), fakekafka.Topic("payments", 1))
 		return
 	}
 	long.Only(t)
 	t.Parallel()
 	test := t.Name()
-	outside := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.KafkaTimings())
+	outside := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("payments", 1), fakekafka.KafkaTimings())
 	for advice := range bubbleRemedies {
 		t.Run(advice, func(t *testing.T) {
 			t.Parallel()
@@ -102,4 +167,20 @@ func TestAdviceOnFrozenBubbles(t *testing.T) {
 			require.NoError(t, err, out)
 		})
 	}
+}
+
+// The remedy is a build tag, so the test that follows it is in a package of its own.
+func TestAdviceOnTheMutexesOfFranzGo(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	run := func(tags string) (string, error) {
+		cmd := exec.CommandContext(t.Context(), "go", "test", "-count=1", "-vet=off", "-timeout=2m", "-tags="+tags, "./testdata/synctests")
+		out, err := cmd.CombinedOutput()
+		return string(out), err
+	}
+	out, err := run("")
+	require.Error(t, err)
+	require.Contains(t, out, "Run go test with -tags synctests")
+	out, err = run("synctests")
+	require.NoError(t, err, out)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"path/filepath"
 	"testing"
 
 	"github.com/IBM/sarama"
@@ -152,5 +153,38 @@ func TestAdviceOnVersionsWithKafkaPython(t *testing.T) {
 			}
 			python.supervise(k, "tuned.py", "producer", asJSON(t, map[string]any{"api_version": version}), loginTopic)
 		}, fakekafka.Version(release))
+	}
+}
+
+func TestAdviceOnSCRAMWithOldLibrdkafka(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const advice = `librdkafka before 2.6.1 has this defect, and Kafka 4 rejects it too: update the client, use PLAIN, or choose Kafka 3 with fakekafka.Version("3.9")`
+	python := need(t, "python3", "-m", "pip", "--version")
+	for name, row := range map[string]struct {
+		client, mechanism, kafka string
+		follows                  bool
+	}{
+		"broken":            {"2.6.0", "SCRAM-SHA-256", "4.3", false},
+		"update the client": {"2.6.1", "SCRAM-SHA-256", "4.3", true},
+		"use PLAIN":         {"2.6.0", "PLAIN", "4.3", true},
+		"choose Kafka 3":    {"2.6.0", "SCRAM-SHA-256", "3.9", true},
+	} {
+		// Each release of the Python package includes the release of librdkafka with the same number.
+		dir := prepared(t, "python", python, "-m", "pip", "install", "-q", "--target", "lib", "confluent-kafka=="+row.client)
+		producer := program{dir: dir, argv: []string{python}, env: []string{"PYTHONPATH=" + filepath.Join(dir, "lib")}}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k, _ := newLogin(t, fakekafka.WaitLimit(limit), fakekafka.Version(row.kafka), fakekafka.User("alice", "secret"))
+			producer.supervise(k, "tuned.py", "confluent-kafka", asJSON(t, map[string]any{
+				"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": row.mechanism, "sasl.username": "alice", "sasl.password": "secret",
+			}), loginTopic)
+			if !row.follows {
+				awaitAdvice(t, advice, func() any { return k.Diagnoses() })
+				return
+			}
+			k.Topic(loginTopic).AwaitRecords(t, fakekafka.InOrder(fakekafka.V("hello")))
+			require.Empty(t, k.Diagnoses())
+		})
 	}
 }

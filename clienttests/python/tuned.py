@@ -1,8 +1,9 @@
 """Runs a client whose keyword arguments are the JSON object SETTINGS.
 
-    tuned.py kafka-python SETTINGS    reads "orders" in the group "billing", and commits
-    tuned.py aiokafka SETTINGS        does the same with aiokafka
-    tuned.py producer SETTINGS TOPIC  sends one record with kafka-python
+    tuned.py kafka-python SETTINGS           reads "orders" in the group "billing", and commits
+    tuned.py aiokafka SETTINGS               does the same with aiokafka
+    tuned.py producer SETTINGS TOPIC         sends one record with kafka-python
+    tuned.py confluent-kafka SETTINGS TOPIC  does the same with confluent-kafka
 
 KAFKA_BOOTSTRAP_SERVERS has the address.
 """
@@ -39,11 +40,23 @@ def produce(settings: dict[str, Any], topic: str) -> None:
     producer.close()
 
 
+def produce_with_librdkafka(settings: dict[str, Any], topic: str) -> None:
+    from confluent_kafka import Producer
+
+    settings["bootstrap.servers"] = settings.pop("bootstrap_servers")
+    producer = Producer(settings)
+    producer.produce(topic, b"hello")
+    while producer.flush(0.1):  # a longer call would delay the handling of a signal
+        pass
+
+
 def main() -> None:
     settings = json.loads(sys.argv[2])
     settings["bootstrap_servers"] = os.environ["KAFKA_BOOTSTRAP_SERVERS"]
     if sys.argv[1] == "producer":
         produce(settings, sys.argv[3])
+    elif sys.argv[1] == "confluent-kafka":
+        produce_with_librdkafka(settings, sys.argv[3])
     elif sys.argv[1] == "aiokafka":
         asyncio.run(consume_with_aiokafka(settings))
     else:
