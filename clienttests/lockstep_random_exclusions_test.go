@@ -54,10 +54,12 @@ var exclusions = map[exclusion]func(deployment) bool{
 
 	offsetFetchNotRepeated: clientIs(librdkafkaLibrary),
 	followersRejoin:        func(d deployment) bool { return d.library() == librdkafkaLibrary && !d.usesKIP848() },
-	commitsOvertake:        func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits != syncCommits },
 	storesBeforeHandler:    func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits == autoCommits },
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
 	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },
+	commitsOvertake: func(d deployment) bool {
+		return d.isNative() && d.client.name != "Java KIP-848" && d.commits != syncCommits
+	},
 	commitsPileUp: func(d deployment) bool {
 		isJavas := d.library() == javaLibrary && d.commits == autoCommits && !d.usesKIP848()
 		return d.shortTimers && (isJavas || (d.library() == librdkafkaLibrary && d.commits != syncCommits))
