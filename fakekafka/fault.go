@@ -75,7 +75,8 @@ func newCall(c *fault.Call) *Call {
 // FaultRule selects requests by API, topic, partition, group, client and broker, and applies an
 // action to them. [Cluster.On] creates it. It is active from the call of its action (Fail,
 // FailReply, Delay, Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Edit, Handle or
-// Rewrite) until Remove is called or the cluster closes.
+// Rewrite) until Remove is called or the cluster closes. A repeated selector, including When,
+// replaces the earlier one.
 //
 // Rules apply in the order of their creation. Drop, Reply and a Fail of the whole request hide
 // the request from later rules. Earlier rules that observe, rewrite or hold the response still apply.

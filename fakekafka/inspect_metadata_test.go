@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -60,4 +61,18 @@ func TestImmediateAutoCreate(t *testing.T) {
 	require.Equal(t, []int{0, 0, 1, 0}, partitions())
 	require.Equal(t, []int{2, 0, 1, 2}, partitions(fk.ImmediateAutoCreate()))
 	require.Equal(t, []int{0, 0, 1, 0}, partitions(fk.ImmediateAutoCreate(), fk.AutoCreateTopics(false)))
+}
+
+func TestDifferenceAutoCreatedTopicExistsAtOnce(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		client := dialRaw(t, k, "c")
+		req := &kmsg.MetadataRequest{Version: 9, AllowAutoTopicCreation: true}
+		req.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("new")}}
+		lookUp := func() kmsg.MetadataResponseTopic { return client.Do(req).(*kmsg.MetadataResponse).Topics[0] }
+
+		require.Equal(t, fk.UnknownTopicOrPartition, fk.ErrorCode(lookUp().ErrorCode))
+		synctest.Wait() // no time passes
+		require.Len(t, lookUp().Partitions, 1)
+	})
 }

@@ -85,7 +85,8 @@ func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	t.requireAllMatched(tb)
 }
 
-// EndOffset returns the offset of a partition's next record.
+// EndOffset returns a partition's high watermark. That is the offset of its next record, unless a
+// stalled follower or a lack of in-sync replicas keeps it from advancing.
 func (t *TopicHandle) EndOffset(partition int32) int64 {
 	t.k.helper.Helper()
 	_, end := t.logEnds("EndOffset", partition)
@@ -130,7 +131,9 @@ func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 }
 
 // Compact runs the log cleaner on a compacted topic now, over everything that was produced so far.
-// If it fails at a partition, the error names that one, and the earlier partitions remain compacted.
+// As in Kafka, it stops at the first segment that has a record younger than min.compaction.lag.ms,
+// or a record of an open transaction. If it fails at a partition, the error names that one, and the
+// earlier partitions remain compacted.
 func (t *TopicHandle) Compact() error {
 	t.k.helper.Helper()
 	return t.k.reportError("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))

@@ -22,15 +22,15 @@ func Check(expression string) error {
 	var se *syntax.Error
 	switch {
 	case errors.As(err, &se) && se.Code == syntax.ErrUnexpectedParen:
-		why = "regexp/syntax: internal error" // RE2J has no words for it
+		why = "regexp/syntax: internal error" // RE2J has no specific message for this error
 	case errors.As(err, &se) && (se.Expr == "(?P" && strings.HasSuffix(expression, "(?P<") || se.Expr == "(?<"):
-		why = syntax.ErrInvalidNamedCapture.String() // Go wants to see something of the name first
+		why = syntax.ErrInvalidNamedCapture.String() // Go reports this only once the name has begun
 	case errors.As(err, &se):
 		why = se.Code.String()
 	case err != nil:
 		why = err.Error()
 	case repeatsCaptureName(parsed):
-		why = "duplicate capture group name" // which Go lets pass
+		why = "duplicate capture group name" // Go accepts duplicate names
 	default:
 		return nil
 	}
@@ -62,8 +62,9 @@ func parseRegex(expression string) (*syntax.Regexp, error) {
 	return syntax.Parse(withKnownClasses(expression), syntax.Perl)
 }
 
-// withKnownClasses replaces the names of Unicode classes, as \p{Greek}: by one that is invalid where RE2J has none of that name, and by
-// the name of another script where Go doesn't know it. That may be any, as no topic name has a letter of either.
+// withKnownClasses rewrites Unicode classes, such as \p{Greek}, so that Go accepts the same names as
+// RE2J. A name that RE2J lacks becomes an invalid name. A script that Go cannot parse becomes
+// another script. That changes no match, because no topic name has a letter of either script.
 func withKnownClasses(expression string) string {
 	if !strings.Contains(expression, `\p`) && !strings.Contains(expression, `\P`) {
 		return expression
@@ -71,7 +72,7 @@ func withKnownClasses(expression string) string {
 	var out strings.Builder
 	inClass := false
 	for rest := expression; rest != ""; {
-		n := 1 // bytes that are taken as they are
+		n := 1 // the number of bytes to copy unchanged
 		switch {
 		case rest[0] == '[':
 			inClass = true
@@ -97,7 +98,8 @@ func withKnownClasses(expression string) string {
 	return out.String()
 }
 
-// className is the name that a text begins with, a letter or in braces, and its length with them.
+// className returns the class name at the start of text, which is one letter or a name in braces.
+// The length includes the braces.
 func className(text string) (name string, length int, ok bool) {
 	if !strings.HasPrefix(text, "{") {
 		_, n := utf8.DecodeRuneInString(text)

@@ -10,17 +10,17 @@ func TestRegexAsRE2J(t *testing.T) {
 	t.Parallel()
 	for expression, matches := range map[string]bool{
 		`foo`:                    true,
-		`fo`:                     false, // the whole name counts
+		`fo`:                     false, // the whole name must match
 		`\p{L}+`:                 true,
 		`\pL+`:                   true,
 		`\p{Latin}+`:             true,
 		`\p{^Latin}+`:            false,
 		`\P{Greek}+`:             true,
-		`\p{Old_Italic}+`:        false, // Go has no scripts of two words
+		`\p{Old_Italic}+`:        false, // Go rejects script names with an underscore
 		`\P{Old_Italic}+`:        true,
 		`\p{^Old_Italic}+`:       true,
 		`[^\p{Ol_Chiki}\p{Yi}]+`: true,
-		`\Q\p{Letter}\E|foo`:     true, // no class
+		`\Q\p{Letter}\E|foo`:     true, // quoted text is not a class
 		`\\p{Letter}|foo`:        true,
 		`[\\p{Letter}]|foo`:      true,
 		`foo|\Q\p{Letter}`:       true,
@@ -31,7 +31,7 @@ func TestRegexAsRE2J(t *testing.T) {
 		require.Equal(t, matches, re.MatchString("foo"), expression)
 	}
 	for expression, why := range map[string]string{
-		`\p{Letter}`:         "invalid character class range", // which newer Go takes
+		`\p{Letter}`:         "invalid character class range", // newer releases of Go accept this name
 		`\p{greek}`:          "invalid character class range",
 		`\p{ L}`:             "invalid character class range",
 		`\p{}`:               "invalid character class range",
@@ -42,7 +42,7 @@ func TestRegexAsRE2J(t *testing.T) {
 		`\p{Limbu Linear_B}`: "invalid character class range",
 		`\p{L`:               "invalid character class range",
 		`\p`:                 "invalid character class range",
-		`(\p{Letter}`:        "invalid character class range", // the first mistake counts
+		`(\p{Letter}`:        "invalid character class range", // the first error is reported
 		`(?z)\p{Letter}`:     "invalid or unsupported Perl syntax",
 		`\Q\p{Letter}\E(`:    "missing closing )",
 		`(?P<`:               "invalid named capture",
