@@ -70,6 +70,9 @@ var guideBugs = map[string][]breakage{
 	},
 	"TestDeadLetter": {
 		{name: "fails on the record", replace: "reason := ", with: "if err != nil { return nil, err }; reason := ", want: `wanted topic dead-letters`},
+		{name: "filters nothing", replace: "append(results, result)",
+			with: `append(results, result); if result.Topic == "dead-letters" { results = append(results, &kgo.Record{Topic: "receipts", Value: r.Value}) }`,
+			want: `wanted topic receipts`},
 		{name: "no reason", replace: "[]kgo.RecordHeader{reason}", with: "[]kgo.RecordHeader{reason}[:0]", want: `wanted topic dead-letters`},
 	},
 	"TestRetry": {
@@ -85,10 +88,6 @@ var guideBugs = map[string][]breakage{
 	},
 	"TestSurvivesOutage": {
 		{name: "exits", replace: `log.Print("polling: ", err)`, with: "log.Print(err); return err", want: `process "archiver" has failed once.*unable to dial`},
-	},
-	"TestFilter": {
-		{name: "forwards everything", replace: `string(r.Value) != "error"`, with: "false", want: `\+ .*"debug"`},
-		{name: "forwards nothing", replace: `string(r.Value) != "error"`, with: "true", want: `wanted topic alerts`},
 	},
 	"TestRetryTopic": {
 		{name: "too early", replace: "Add(time.Minute)", with: "Add(time.Second)", want: `wanted no more records in topic orders; got 1`},
