@@ -156,6 +156,32 @@ func TestNullInAProtobufSubsetDoesNotMatchASetField(t *testing.T) {
 	require.Equal(t, int64(1), topic.AwaitMatches(t, fk.AnyOrder(unset))[0].Offset)
 }
 
+func TestNullInAProtobufSubsetMatchesAnUnsetField(t *testing.T) {
+	t.Parallel()
+	const schema = `syntax = "proto3"; import "google/protobuf/struct.proto";
+		message R { int32 id = 1; optional string note = 2; repeated R parts = 3; R next = 4; google.protobuf.Value any = 5; google.protobuf.Struct map = 6; }`
+	const written = `{"id":1,"parts":[{"id":2,"note":"a"}],"map":{}}`
+	same := []string{`{"note":null}`, `{"id":1,"next":null}`, `{"parts":[{"next":null}]}`}
+	// A Value or a Struct can hold null, so there it does not mean unset.
+	different := []string{`{"id":2,"note":null}`, `{"parts":[{"note":null}]}`, `{"next":{"note":null}}`, `{"any":null}`, `{"map":{"a":null}}`}
+	values := func(documents []string) (records []fk.Record) {
+		for _, d := range documents {
+			records = append(records, fk.JSONSubset(d).WithKey("k"))
+		}
+		return records
+	}
+	checkMatching(t, attach(t, "value", "PROTOBUF", schema), fk.KV("k", written), values(same), values(different))
+
+	keys := attach(t, "key", "PROTOBUF", schema)
+	require.NoError(t, keys.Produce(fk.KV(written, "{}"), fk.KV(written, "{}")))
+	for _, key := range same {
+		require.Contains(t, failure(t, keys, fk.AtMostOnce(fk.JSONSubset("{}").WithKey(key))), "1 duplicate", key)
+	}
+	for _, key := range different {
+		require.Contains(t, failure(t, keys, fk.AnyOrder(fk.JSONSubset("{}").WithKey(key))), "wanted", key)
+	}
+}
+
 func TestASubsetMayLeaveTheBranchOpen(t *testing.T) {
 	t.Parallel()
 	union := `[` + avroRecord("A", "id", `"int"`, "at", millis, "a", `"int"`) + `,` + avroRecord("B", "id", `"int"`, "at", micros, "b", `"int"`) + `]`

@@ -115,6 +115,9 @@ func stopAtFirst([]any, any, any) bool { return false }
 // absent stands for a field or an element that one side of a comparison lacks.
 type absent struct{}
 
+// MarshalJSON shows a field within an expected value as the test has written it.
+func (absent) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
+
 // compareJSON calls report for each difference until it returns false. It returns false if it
 // was stopped. With subset, objects in got may have additional fields.
 func compareJSON(path []any, want, got any, subset bool, report func(path []any, want, got any) bool) bool {

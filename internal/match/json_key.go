@@ -44,7 +44,7 @@ func (p *Pattern) respellJSONKey(speller schemas.Speller) *meanings {
 	ms := &meanings{err: err}
 	for _, s := range found {
 		if root, err := parseJSON(s.JSON); err == nil {
-			ms.list = append(ms.list, meaning{schemas.KeyText(s.JSON), root, s.Subset})
+			ms.list = append(ms.list, meaning{schemas.KeyText(s.JSON), markAbsent(root), s.Subset})
 		}
 	}
 	return ms

@@ -24,6 +24,25 @@ type meaning struct {
 
 func (m meaning) matches(root any) bool { return compareJSON(nil, m.root, root, m.subset, stopAtFirst) }
 
+// markAbsent replaces each [schemas.Unset] in a parsed spelling with absent.
+func markAbsent(v any) any {
+	switch v := v.(type) {
+	case map[string]any:
+		for name, member := range v {
+			v[name] = markAbsent(member)
+		}
+	case []any:
+		for i, item := range v {
+			v[i] = markAbsent(item)
+		}
+	case string:
+		if v == schemas.Unset {
+			return absent{}
+		}
+	}
+	return v
+}
+
 // meanings holds the alternatives for the records of one dialect. A record must match one of them.
 type meanings struct {
 	list []meaning
@@ -85,6 +104,7 @@ func (p *Pattern) valuesFor(o origin) *meanings {
 				if root, err = parseJSON(s.JSON); err != nil {
 					continue
 				}
+				root = markAbsent(root)
 			}
 			ms.list = append(ms.list, meaning{root: root, subset: s.Subset})
 		}
@@ -106,7 +126,7 @@ func (p *Pattern) keysFor(o origin) *meanings {
 		ms := &meanings{err: err}
 		for _, s := range found {
 			if text := schemas.KeyText(s.JSON); !bytes.Equal(text, p.Key) {
-				ms.list = append(ms.list, meaning{text, container(text), s.Subset})
+				ms.list = append(ms.list, meaning{text, markAbsent(container(text)), s.Subset})
 			}
 		}
 		ms.list = append(ms.list, p.keys.literal.list...)

@@ -25,6 +25,9 @@ type Spelling struct {
 	Subset bool // the record's objects may have more fields
 }
 
+// Unset is the string that stands in a [Spelling] for a field that the record must lack.
+const Unset = "\x00fakekafka:unset"
+
 // IsString reports whether the decoded JSON is a string.
 func (d *Decoded) IsString() bool { return len(d.JSON) > 0 && d.JSON[0] == '"' }
 

@@ -7,12 +7,13 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
-// Respell encodes and decodes each value of a document separately, so that no field is added. It
-// keeps a null for a field with presence: without that member, the document would say less.
+// Respell encodes and decodes each value of a document separately, so that no field is added. A
+// null that leaves a field with presence unset becomes [schemas.Unset], because Decode omits that field.
 func (s *schema) Respell(document, payload []byte) []byte {
 	m, _, err := s.readIndexes(payload)
 	if err != nil {
@@ -107,6 +108,8 @@ func (r respeller) field(f *field, value any) any {
 	switch v, _ := value.(jsontree.View); {
 	case value == nil && !f.presence:
 		return r.decoded(value, func(d *decoder) error { return d.field(f, occurrences{}) })
+	case value == nil && !(&encoder{schema: r.schema}).acceptsNull(f):
+		return schemas.Unset
 	case f.isMap && v.Kind == jsontree.Object:
 		entries, _ := asObject(value)
 		return r.mapField(r.schema.layout(f.descriptor.Message()), entries)

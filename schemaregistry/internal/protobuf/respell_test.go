@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 
@@ -30,10 +31,11 @@ func requireRespelled(t *testing.T, s *schema, message, document, want string) {
 
 func TestRespell(t *testing.T) {
 	s := mustParse(t, sample(t, "order.proto"))
+	unset, _ := json.Marshal(schemas.Unset)
 	for _, c := range []struct{ message, json, want string }{
 		{"Order", `{"orderId":"a","status":1,"previous":{"lines":[{"count":"2"},{}]}}`, `{"order_id":"a","status":"PAID","previous":{"lines":[{"count":2},{}]}}`},
 		{"Order", `{"bySku":{"1e1":{"count":1.0}},"flags":{"1e1":true},"@unknown":"eAE"}`, `{"by_sku":{"1e1":{"count":1}},"flags":{"10":true},"@unknown":"eAE="}`},
-		{"Order", `{"order_id":null,"lines":null,"flags":null,"note":null,"cash":null}`, `{"order_id":"","lines":[],"flags":{},"note":null,"cash":null}`},
+		{"Order", `{"order_id":null,"lines":null,"flags":null,"note":null,"cash":null}`, `{"order_id":"","lines":[],"flags":{},"note":` + string(unset) + `,"cash":` + string(unset) + `}`},
 		{"Scalars", `{"u64":"18446744073709551615","f":16777217,"d":"1.50","raw":"-_8","by_bool":{"true":1}}`, `{"u64":18446744073709551615,"f":16777216,"d":1.5,"raw":"+/8=","by_bool":{"true":"PAID"}}`},
 		{"Known", `{"time":"2024-01-31T13:00:00.5+01:00","duration":{"seconds":2},"count":"7","value":null}`, `{"time":"2024-01-31T12:00:00.500Z","duration":"2s","count":7,"value":null}`},
 		{"Known", `{"any":{"@type":"x/google.type.Money","currencyCode":"EUR"}}`, `{"any":{"@type":"x/google.type.Money","currency_code":"EUR"}}`},
