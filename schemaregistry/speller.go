@@ -45,7 +45,18 @@ func (s *speller) Dialect() string {
 	return fmt.Sprint(s.decoded.SchemaID, s.decoded.IsString(), s.message())
 }
 
-func (s *speller) Respell(text []byte, subset bool) (all []schemas.Spelling, err error) {
+func (s *speller) Respell(text []byte, subset bool) ([]schemas.Spelling, error) {
+	all, err := s.spellings(text, subset)
+	if v, ok := s.schema.(format.Varier); ok && err == nil {
+		if variant := v.Variant(text, s.payload); variant != nil {
+			more, err := s.spellings(variant, subset)
+			return append(all, more...), err
+		}
+	}
+	return all, err
+}
+
+func (s *speller) spellings(text []byte, subset bool) (all []schemas.Spelling, err error) {
 	add := func(text []byte, subset bool) {
 		if !slices.ContainsFunc(all, func(s schemas.Spelling) bool { return bytes.Equal(s.JSON, text) && (s.Subset || !subset) }) {
 			all = append(all, schemas.Spelling{JSON: text, Subset: subset})

@@ -2,6 +2,7 @@ package schemaregistry_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -179,6 +180,25 @@ func TestNullInAProtobufSubsetMatchesAnUnsetField(t *testing.T) {
 	}
 	for _, key := range different {
 		require.Contains(t, failure(t, keys, fk.AnyOrder(fk.JSONSubset("{}").WithKey(key))), "wanted", key)
+	}
+}
+
+// BigRatToDecimal of confluent-kafka-go writes the precision 0. Java writes the number of digits.
+func TestANumberMatchesAProtobufDecimalWithoutPrecision(t *testing.T) {
+	t.Parallel()
+	const schema = `syntax = "proto3"; import "confluent/type/decimal.proto";
+		message R { repeated confluent.type.Decimal prices = 1; optional string note = 2; int32 n = 3; }`
+	const fromGo, fromJava = `{"value":"BOI=","scale":2}`, `{"value":"BOI=","precision":4,"scale":2}`
+	document := func(price string) string { return `{"prices":[` + price + `],"note":null}` }
+	for part, patterns := range map[string]func(price string) []fk.Record{
+		"value": func(p string) []fk.Record {
+			return []fk.Record{fk.JSON(document(p)).WithKey("k"), fk.JSONSubset(document(p)).WithKey("k")}
+		},
+		"key": func(p string) []fk.Record { return []fk.Record{fk.KV(document(p), "v")} },
+	} {
+		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(fromGo)[0],
+			slices.Concat(patterns("12.50"), patterns(fromGo)), slices.Concat(patterns("12.51"), patterns("1250"), patterns(fromJava)))
+		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(fromJava)[0], patterns("12.50"), patterns("12.51"))
 	}
 }
 

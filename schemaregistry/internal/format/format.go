@@ -77,6 +77,13 @@ type Respeller interface {
 	Respell(document, payload []byte) []byte
 }
 
+// Varier is a [Schema] with a notation that Confluent's libraries do not all encode as Encode does.
+type Varier interface {
+	// Variant rewrites a JSON document for a payload's type, so that Encode gives their encoding. It
+	// returns nil if the document has no such notation.
+	Variant(document, payload []byte) []byte
+}
+
 // PartChecker is a [Schema] that can check an incomplete document.
 type PartChecker interface {
 	// CheckPart returns the error of Encode, except that the document may lack any field.

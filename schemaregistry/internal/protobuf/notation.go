@@ -22,11 +22,13 @@ type notation struct {
 	parse func(any) object
 }
 
+const decimalName = "confluent.type.Decimal"
+
 // notationOf returns the notation of a message, or nil.
 func notationOf(m protoreflect.MessageDescriptor) *notation {
 	var n *notation
 	switch m.FullName() {
-	case "confluent.type.Decimal":
+	case decimalName:
 		n = &notation{"confluent/type/decimal.proto", "12.50", formatDecimal, parseDecimal}
 	case "google.type.Date":
 		n = &notation{"google/type/date.proto", `"2024-01-31"`, formatDate, parseDate}

@@ -15,7 +15,31 @@ import (
 // Respell encodes and decodes each value of a document separately, so that no field is added. A
 // null that leaves a field with presence unset becomes [schemas.Unset], because Decode omits that field.
 func (s *schema) Respell(document, payload []byte) []byte {
-	m, _, err := s.readIndexes(payload)
+	return respeller{schema: s}.document(document, payload)
+}
+
+// Variant gives the precision 0 to each decimal that is written as a number, as confluent-kafka-go
+// does.
+func (s *schema) Variant(document, payload []byte) []byte {
+	if s.types().messages[decimalName] == nil {
+		return nil
+	}
+	var hasVaried bool
+	variant := respeller{schema: s, hasVaried: &hasVaried}.document(document, payload)
+	if !hasVaried {
+		return nil
+	}
+	return variant
+}
+
+type respeller struct {
+	schema    *schema
+	limit     int
+	hasVaried *bool // nil except in Variant, whose result is for Encode and therefore keeps each null
+}
+
+func (r respeller) document(document, payload []byte) []byte {
+	m, _, err := r.schema.readIndexes(payload)
 	if err != nil {
 		return document
 	}
@@ -23,16 +47,12 @@ func (s *schema) Respell(document, payload []byte) []byte {
 	if err != nil {
 		return document
 	}
-	respelled, err := json.Marshal(respeller{s, format.MaxDecodedBytes(len(document))}.message(m, value))
+	r.limit = format.MaxDecodedBytes(len(document))
+	respelled, err := json.Marshal(r.message(m, value))
 	if err != nil {
 		return document
 	}
 	return respelled
-}
-
-type respeller struct {
-	schema *schema
-	limit  int
 }
 
 // decoded returns the JSON that write produces, or the original if it fails.
@@ -52,6 +72,11 @@ func (r respeller) message(descriptor protoreflect.MessageDescriptor, value any)
 		return r.anyMessage(r.schema.anyType(url), members)
 	case isObject && (l.form == objectForm || l.form == anyForm && len(members) < len(l.byNumber)):
 		return r.members(l, members)
+	case r.hasVaried != nil && l.notation != nil && l.name == decimalName:
+		if decimal := parseDecimal(value); decimal != nil {
+			decimal["precision"], *r.hasVaried = "0", true
+			return decimal
+		}
 	}
 	return r.decoded(value, func(d *decoder) error {
 		data, err := (&encoder{schema: r.schema, limit: format.NoLimit}).message(descriptor, value)
@@ -108,6 +133,8 @@ func (r respeller) field(f *field, value any) any {
 	switch v, _ := value.(jsontree.View); {
 	case value == nil && !f.presence:
 		return r.decoded(value, func(d *decoder) error { return d.field(f, occurrences{}) })
+	case value == nil && r.hasVaried != nil:
+		return nil
 	case value == nil && !(&encoder{schema: r.schema}).acceptsNull(f):
 		return schemas.Unset
 	case f.isMap && v.Kind == jsontree.Object:

@@ -13,6 +13,7 @@ import (
 
 var (
 	_ format.Respeller = (*schema)(nil)
+	_ format.Varier    = (*schema)(nil)
 	_ format.Presenter = (*schema)(nil)
 )
 
