@@ -48,3 +48,46 @@ func TestAtMostOnceWithJSONThatCannotFitTheSchema(t *testing.T) {
 		}
 	}
 }
+
+// atMostOnce returns the failure and the log of AtMostOnce for records that the test has encoded
+// itself. Schema 1 is orderV1, and the registry has no schema 2.
+func atMostOnce(t *testing.T, want fk.Record, records ...fk.Record) (errors, log string) {
+	k, registry, _ := start(t)
+	mustRegister(t, registry, "order", "AVRO", orderV1)
+	require.NoError(t, k.Topic("orders").Produce(records...))
+	tb := faketb.New(t)
+	tb.Stops(func() { k.Topic("orders").RequireRecords(tb, fk.AtMostOnce(want)) })
+	return tb.End(), strings.Join(tb.Logs(), "\n")
+}
+
+func TestAtMostOnceLogsEncodedDataThatCannotMatch(t *testing.T) {
+	t.Parallel()
+	const known, foreign = schema1 + "\x02a", schema2 + "\x02a"
+	type list = []fk.Record
+	for name, c := range map[string]struct {
+		want    fk.Record
+		records list
+		line    string
+	}{
+		"key from another registry":   {fk.AnyRecord().WithKey(`{"id":"a"}`), list{fk.KV(foreign, "1"), fk.KV(foreign, "2")}, "Schema 2 not found"},
+		"value from another registry": {fk.V("a"), list{fk.V(foreign), fk.V(foreign)}, "Schema 2 not found"},
+		"text for a record key":       {fk.AnyRecord().WithKey("a"), list{fk.KV(known, "1"), fk.KV(known, "2")}, "its key fits the schema of no record"},
+		"unknown field of a key":      {fk.JSONSubset("1").WithKey(`{"order":"a"}`), list{fk.KV(known, "2")}, `unknown field "order"`},
+		"incomplete key":              {fk.AnyRecord().WithKey("{}"), list{fk.KV(known, "1")}, `missing field "id"`},
+
+		"another key":             {fk.AnyRecord().WithKey(`{"id":"b"}`), list{fk.KV(known, "1"), fk.KV(known, "2")}, ""},
+		"part of a key":           {fk.JSONSubset("2").WithKey("{}"), list{fk.KV(known, "1")}, ""},
+		"plain keys too":          {fk.AnyRecord().WithKey("a"), list{fk.KV(known, "1"), fk.KV("b", "2")}, ""},
+		"the bytes of a key":      {fk.AnyRecord().WithKey(schema2 + "\x02b"), list{fk.KV(foreign, "1")}, ""},
+		"a match beside such one": {fk.AnyRecord().WithKey(`{"id":"a"}`), list{fk.KV(known, "1"), fk.KV(foreign, "2")}, ""},
+	} {
+		errors, log := atMostOnce(t, c.want, c.records...)
+		require.Empty(t, errors, name)
+		if c.line == "" {
+			require.Empty(t, log, name)
+		} else {
+			require.Contains(t, log, "cannot check topic orders for duplicates", name)
+			require.Contains(t, log, c.line, name)
+		}
+	}
+}

@@ -26,10 +26,33 @@ type misses struct {
 	keyMisses       map[keyMiss]bool  // the records that differ only in their key
 	otherKey        map[*class]string // the location of such a record that is probably meant
 
-	encodedKey, encodedValue string // the location of the first that no registry has decoded
+	encodedKey, encodedValue string // why the first that looks encoded is not decoded
+	notText                  string // why text cannot match the first value that is for the registry
 	unreadable               string // why the first binary or rejected value has no JSON form
 	hasPlainJSON             bool   // some value has a JSON form without a schema
-	dialects                 []origin
+	hasPlainKey              bool   // some key is neither null nor decoded
+	keySchemas, valueSchemas dialectSet
+}
+
+// dialectSet has one origin for each dialect.
+type dialectSet []origin
+
+func (s *dialectSet) add(o origin) {
+	if !slices.ContainsFunc(*s, func(known origin) bool { return known.dialect == o.dialect }) {
+		*s = append(*s, o)
+	}
+}
+
+// misfit returns the first dialect's reason if a test's text fits none of the dialects.
+func (s dialectSet) misfit(text []byte, subset bool) (first error) {
+	for _, o := range s {
+		err := o.source.Speller.Check(text, subset)
+		if err == nil {
+			return nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return first
 }
 
 // keyMiss identifies a record that differs from the patterns of a class only in its key.
@@ -48,15 +71,17 @@ func (m *misses) observe(x *index, r *Record, matches bool) {
 	if x.comparesJSON && r.Value != nil {
 		m.observeValue(r)
 	}
+	if x.comparesKeys && r.Key != nil {
+		if key := r.keyForm(); key.decoded() {
+			m.keySchemas.add(key.origin)
+		} else {
+			m.hasPlainKey = true
+		}
+	}
 	if matches {
 		return
 	}
-	if m.encodedValue == "" && r.decode == nil && r.schemas == nil && schemas.Value.Framed(r.Value, r.Headers) {
-		m.encodedValue = r.location()
-	}
-	if m.encodedKey == "" && r.schemas == nil && schemas.Key.Framed(r.Key, r.Headers) {
-		m.encodedKey = r.location()
-	}
+	m.observeEncoding(x, r)
 	if m.anyKey == nil {
 		m.audience = r.audience
 		m.relax()
@@ -72,12 +97,36 @@ func (m *misses) observe(x *index, r *Record, matches bool) {
 	}
 }
 
+// observeEncoding takes a record that matches no pattern.
+func (m *misses) observeEncoding(x *index, r *Record) {
+	if m.encodedValue == "" && r.decode == nil && r.schemas == nil && schemas.Value.Framed(r.Value, r.Headers) {
+		m.encodedValue = noRegistry(schemas.Value, r)
+	}
+	if m.notText == "" && r.encoded() {
+		m.notText = whyNotText(r)
+	}
+	switch {
+	case m.encodedKey != "" || !x.comparesKeys || !schemas.Key.Framed(r.Key, r.Headers):
+	case r.schemas == nil:
+		m.encodedKey = noRegistry(schemas.Key, r)
+	case r.keyForm().err != nil:
+		m.encodedKey = fmt.Sprintf("at %s the key cannot be decoded: %v; %s", r.location(), r.keyForm().err, useThisRegistry)
+	}
+}
+
+const useThisRegistry = "if a serializer wrote it, give that serializer the URL of this cluster's registry"
+
+func whyNotText(r *Record) string {
+	if err := r.document().err; err != nil {
+		return fmt.Sprintf("at %s %v; %s", r.location(), err, useThisRegistry)
+	}
+	return fmt.Sprintf("at %s %s", r.location(), useJSON(r))
+}
+
 func (m *misses) observeValue(r *Record) {
 	switch doc := r.document(); {
 	case doc.source != nil:
-		if !slices.ContainsFunc(m.dialects, func(o origin) bool { return o.dialect == doc.dialect }) {
-			m.dialects = append(m.dialects, doc.origin)
-		}
+		m.valueSchemas.add(doc.origin)
 	case doc.err == nil:
 		m.hasPlainJSON = true
 	case m.unreadable != "":
@@ -161,37 +210,39 @@ func (m *misses) whyNoValue(p *Pattern) string {
 	isText := p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
 	switch {
 	case m.encodedValue != "" && (p.isJSON() || isText):
-		return m.noRegistry(schemas.Value, m.encodedValue)
+		return m.encodedValue
+	case isText:
+		return m.notText
 	case !p.isJSON() || m.hasPlainJSON:
 		return ""
-	case len(m.dialects) == 0:
+	case len(m.valueSchemas) == 0:
 		return m.unreadable
 	}
-	var first error
-	for _, o := range m.dialects {
-		err := o.source.Speller.Check(p.Value, p.Mode == JSONSubset)
-		if err == nil {
-			return ""
-		}
-		first = cmp.Or(first, err)
+	if err := m.valueSchemas.misfit(p.Value, p.Mode == JSONSubset); err != nil {
+		return fmt.Sprintf("it fits the schema of no record: %v; correct the expected JSON", err)
 	}
-	return fmt.Sprintf("it fits the schema of no record: %v; correct the expected JSON", first)
+	return ""
 }
 
 func (m *misses) whyNoKey(i int) string {
 	p := &m.patterns[i]
 	isText := !p.AnyKey && p.Key != nil && !schemas.Key.Framed(p.Key, p.Headers)
-	switch at := m.otherKey[m.anyKeyOf[i]]; {
-	case m.encodedKey != "" && isText:
-		return m.noRegistry(schemas.Key, m.encodedKey)
-	case at != "":
+	if isText && m.encodedKey != "" {
+		return m.encodedKey
+	}
+	if isText && !m.hasPlainKey {
+		if err := m.keySchemas.misfit(p.Key, p.keyIsSubset()); err != nil {
+			return fmt.Sprintf("its key fits the schema of no record: %v; correct the expected key", err)
+		}
+	}
+	if at := m.otherKey[m.anyKeyOf[i]]; at != "" {
 		return fmt.Sprintf("the record at %s differs only in its key; correct the key, or %s", at,
 			m.audience.Pick("accept any with AnyKey()", "omit it to accept any"))
 	}
 	return ""
 }
 
-func (m *misses) noRegistry(part schemas.Part, location string) string {
-	return fmt.Sprintf("the %s at %s looks encoded, but no schema registry reads it; %s", part, location,
-		m.audience.Pick("check while the registry of package schemaregistry runs, or use Decode for values", "give the serializer the registry of -schema-registry"))
+func noRegistry(part schemas.Part, r *Record) string {
+	return fmt.Sprintf("the %s at %s looks encoded, but no schema registry reads it; %s", part, r.location(),
+		r.audience.Pick("check while the registry of package schemaregistry runs, or use Decode for values", "give the serializer the registry of -schema-registry"))
 }

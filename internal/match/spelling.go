@@ -112,6 +112,9 @@ func (p *Pattern) valuesFor(o origin) *meanings {
 	})
 }
 
+// keyIsSubset reports whether an encoded key may have more fields than the compiled pattern's.
+func (p *Pattern) keyIsSubset() bool { return p.keys.literal.list[0].subset }
+
 // keysFor returns the meanings of the pattern's key for a record's. The last is the key itself.
 func (p *Pattern) keysFor(o origin) *meanings {
 	if p.JSONKey {
@@ -122,7 +125,7 @@ func (p *Pattern) keysFor(o origin) *meanings {
 		return &p.keys.literal // Quotes are part of a string key.
 	}
 	return p.keys.in(o, func(speller schemas.Speller) *meanings {
-		found, err := speller.Respell(p.Key, p.Mode == JSONSubset)
+		found, err := speller.Respell(p.Key, p.keyIsSubset())
 		ms := &meanings{err: err}
 		for _, s := range found {
 			if text := schemas.KeyText(s.JSON); !bytes.Equal(text, p.Key) {
