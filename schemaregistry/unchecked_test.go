@@ -91,3 +91,41 @@ func TestAtMostOnceLogsEncodedDataThatCannotMatch(t *testing.T) {
 		}
 	}
 }
+
+// A topic of dead letters holds corrupt records beside valid ones.
+func TestAtMostOnceIgnoresAValueThatCannotBeADuplicate(t *testing.T) {
+	t.Parallel()
+	const valid, corrupt = schema1 + "\x02a", schema1 + "\xff"
+	order := fk.JSON(`{"id":"a"}`)
+	type list = []fk.Record
+	for name, c := range map[string]struct {
+		want           fk.Record
+		records        list
+		mayBeDuplicate bool
+	}{
+		"another key":       {order.WithKey("a"), list{fk.KV("a", valid), fk.KV("b", corrupt)}, false},
+		"another header":    {order.HasHeader("cause", "late"), list{fk.V(valid).With("cause", "late"), fk.V(corrupt).With("cause", "corrupt")}, false},
+		"another partition": {order.On(1), list{fk.V(corrupt)}, false},
+		"text":              {fk.KV("b", "garbage"), list{fk.KV("a", valid), fk.KV("b", "garbage")}, false},
+
+		"same key":        {order.WithKey("a"), list{fk.KV("a", valid), fk.KV("a", corrupt)}, true},
+		"any key":         {order, list{fk.KV("a", valid), fk.KV("b", corrupt)}, true},
+		"undecodable key": {order.WithKey("a"), list{fk.KV(corrupt, corrupt)}, true},
+		"part of the key": {fk.JSONSubset("{}").WithKey("{}"), list{fk.KV(valid, corrupt)}, true},
+		"text, same key":  {fk.KV("a", "garbage"), list{fk.KV("a", valid)}, true},
+		"text, no key":    {fk.V("garbage"), list{fk.KV("a", valid)}, true},
+	} {
+		errors, _ := atMostOnce(t, c.want, c.records...)
+		if c.mayBeDuplicate {
+			require.Contains(t, errors, "may be a duplicate", name)
+		} else {
+			require.Empty(t, errors, name)
+		}
+	}
+
+	// With a wrong key too, the expected record must not pass silently.
+	_, log := atMostOnce(t, fk.KV("typo", `{"id":"a"}`), fk.KV("a", valid), fk.KV("a", valid))
+	require.Contains(t, log, "JSON(...) compares its decoded form")
+	_, log = atMostOnce(t, order.WithKey("typo"), fk.KV("a", corrupt), fk.KV("a", corrupt))
+	require.Contains(t, log, "does not fit schema 1")
+}

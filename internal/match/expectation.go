@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -56,8 +57,10 @@ type evaluation struct {
 	final bool // no further record can satisfy the expectation
 	early bool // see Search.EarlyDiff
 
-	comparesText bool   // some pattern has exact bytes that are not in a schema registry's wire format
-	undecided    string // why AtMostOnce cannot tell whether there is a duplicate
+	undecided string // why AtMostOnce cannot tell whether there is a duplicate
+	// The patterns that compare JSON, and those that compare text, without their values. mayBeCopy
+	// builds them.
+	jsonOutlines, textOutlines *index
 
 	// These fields hold the evidence for the rule in unchecked.go.
 	firstUnmatched string  // for an empty expectation: the location of the first unmatched record
@@ -92,10 +95,6 @@ func newEvaluation(e Expectation) *evaluation {
 	case AnyOrder, AtLeastOnce, AtMostOnce:
 		v.pairing = &pairing{index: newIndex(e.Patterns), duplicates: e.Kind == AtLeastOnce}
 		v.misses.patterns = e.Patterns
-		for i := range e.Patterns {
-			p := &e.Patterns[i]
-			v.comparesText = v.comparesText || p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
-		}
 	}
 	return v
 }
@@ -203,12 +202,31 @@ func (v *evaluation) blindTo(r *Record) string {
 		return ""
 	}
 	switch err := r.document().err; {
-	case err != nil && v.pairing.index.comparesJSON:
+	case err != nil && v.mayBeCopy(r, &v.jsonOutlines, (*Pattern).isJSON):
 		return fmt.Sprintf("the record at %s may be a duplicate, but %v", r.location(), err)
-	case err == nil && v.comparesText:
+	case err == nil && v.mayBeCopy(r, &v.textOutlines, (*Pattern).isText):
 		return fmt.Sprintf("the record at %s may be a duplicate, but %s", r.location(), useJSON(r))
 	}
 	return ""
+}
+
+// mayBeCopy reports whether r has the key, the partition and the HasHeaders of a selected pattern.
+// It keeps those patterns in *outlines. A null key excludes no record, because V has one by default.
+func (v *evaluation) mayBeCopy(r *Record, outlines **index, selects func(*Pattern) bool) bool {
+	if *outlines == nil {
+		*outlines = newIndex(nil)
+		for _, p := range v.Patterns {
+			if !selects(&p) {
+				continue
+			}
+			p.Mode, p.Predicates, p.Timestamp, p.Headers = AnyValue, nil, time.Time{}, nil
+			p.AnyKey = p.AnyKey || p.Key == nil
+			(*outlines).add(&p)
+		}
+	}
+	x := *outlines
+	keyIsUnknown := x.comparesKeys && r.keyForm().err != nil
+	return keyIsUnknown || len(x.lookup(r)) > 0
 }
 
 // result reports whether the expectation holds. It returns the accepted records in the order of

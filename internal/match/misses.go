@@ -130,6 +130,8 @@ func (m *misses) observeValue(r *Record) {
 	case doc.err == nil:
 		m.hasPlainJSON = true
 	case m.unreadable != "":
+	case r.encoded():
+		m.unreadable = whyNotText(r)
 	case r.decode != nil:
 		m.unreadable = fmt.Sprintf("no value can be decoded, as at %s: %v; pass Decode a function for the topic's format", r.location(), doc.err)
 	case isBinary(r.Value):
@@ -207,11 +209,10 @@ func (m *misses) why(p *pairing) string {
 }
 
 func (m *misses) whyNoValue(p *Pattern) string {
-	isText := p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
 	switch {
-	case m.encodedValue != "" && (p.isJSON() || isText):
+	case m.encodedValue != "" && (p.isJSON() || p.isText()):
 		return m.encodedValue
-	case isText:
+	case p.isText():
 		return m.notText
 	case !p.isJSON() || m.hasPlainJSON:
 		return ""

@@ -50,6 +50,11 @@ type Pattern struct {
 
 func (p *Pattern) isJSON() bool { return p.Mode == JSONEqual || p.Mode == JSONSubset }
 
+// isText reports whether the value is exact bytes that are not in a schema registry's wire format.
+func (p *Pattern) isText() bool {
+	return p.Mode == ExactValue && p.Value != nil && !schemas.Value.Framed(p.Value, p.Headers)
+}
+
 func (p *Pattern) compile(registry schemas.Registry) (err error) {
 	if p.JSONKey {
 		if err := p.compileJSONKey(); err != nil {
