@@ -65,6 +65,8 @@ func (t *TopicHandle) text() string {
 // Records returns the topic's records, partition by partition in offset order, without marking them
 // as matched. It omits transaction markers. It includes records of aborted and open transactions
 // unless the handle is [TopicHandle.ReadCommitted].
+//
+// Unlike [TopicHandle.RequireRecords], it does not wait for writes that clients have already sent.
 func (t *TopicHandle) Records() []Record {
 	t.k.helper.Helper()
 	records, err := t.view().Records()

@@ -14,9 +14,9 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 
-// Fault makes the registry fail or stall until it is released, or until the test function returns.
-// It affects only HTTP requests, so the test can still read and write records. If several faults
-// are active, the oldest applies.
+// Fault makes the registry fail or stall until it is released, or until the function of the test
+// that started the registry returns. It affects only HTTP requests, so the test can still read and
+// write records. If several faults are active, the oldest applies.
 //
 // Clients cache schemas, so they may never notice a fault. Under [Start], a fault that no request
 // meets therefore fails the test, unless it is Optional. The failure of a wait names the faults that

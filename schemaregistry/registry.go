@@ -110,8 +110,9 @@ func (r *Registry) start(opts []Option) (err error) {
 	return err
 }
 
-// Close stops the registry and closes its connections. A new registry for the same cluster
-// continues with the same schemas. Close may be called more than once.
+// Close stops the registry and closes its connections. A new registry for the same embedded cluster
+// continues with the same schemas, but attached handles keep the closed one. Close may be called
+// more than once.
 func (r *Registry) Close() {
 	r.mu.Lock()
 	r.close()
