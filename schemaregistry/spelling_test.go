@@ -199,6 +199,9 @@ func TestANumberMatchesAProtobufDecimalWithoutPrecision(t *testing.T) {
 		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(fromGo)[0],
 			slices.Concat(patterns("12.50"), patterns(fromGo)), slices.Concat(patterns("12.51"), patterns("1250"), patterns(fromJava)))
 		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(fromJava)[0], patterns("12.50"), patterns("12.51"))
+		// For -128, BigRatToDecimal writes ff 80 where Java writes 80.
+		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(`{"value":"/4A=","scale":2}`)[0], patterns("-1.28"), patterns("1.28"))
+		checkMatching(t, attach(t, part, "PROTOBUF", schema), patterns(`{"value":"gQ==","scale":2}`)[0], patterns("-1.27"), patterns("-1.28"))
 	}
 }
 

@@ -95,15 +95,41 @@ func formatDecimal(m *wireMessage) string {
 
 // parseDecimal takes the scale and the precision from the digits, as Java's BigDecimal does.
 func parseDecimal(value any) object {
+	n, scale := unscaled(value)
+	if n == nil {
+		return nil
+	}
+	return decimalObject(format.TwosComplement(n), len(strings.TrimPrefix(n.String(), "-")), scale)
+}
+
+// parseGoDecimal gives the fields that confluent-kafka-go writes. The precision is 0, and the
+// magnitude decides the length, so -128 has two bytes.
+func parseGoDecimal(value any) object {
+	n, scale := unscaled(value)
+	if n == nil {
+		return nil
+	}
+	data := format.TwosComplement(n)
+	if len(data) < n.BitLen()/8+1 {
+		data = append([]byte{0xff}, data...)
+	}
+	return decimalObject(data, 0, scale)
+}
+
+// unscaled returns the digits of a number as an integer, or nil if the value is not a number.
+func unscaled(value any) (n *big.Int, scale int) {
 	text := numberText(value)
 	if text == "" || jsontree.CheckNumber(text) != nil {
-		return nil
+		return nil, 0
 	}
 	mantissa, exponentText, _ := strings.Cut(strings.ToLower(text), "e")
 	exponent, _ := strconv.Atoi(exponentText) // zero if there is none
 	whole, fraction, _ := strings.Cut(mantissa, ".")
-	n, _ := new(big.Int).SetString(whole+fraction, 10)
-	precision := len(strings.TrimPrefix(n.String(), "-"))
-	return object{"value": base64.StdEncoding.EncodeToString(format.TwosComplement(n)),
-		"precision": strconv.Itoa(precision), "scale": strconv.Itoa(len(fraction) - exponent)}
+	n, _ = new(big.Int).SetString(whole+fraction, 10)
+	return n, len(fraction) - exponent
+}
+
+func decimalObject(data []byte, precision, scale int) object {
+	return object{"value": base64.StdEncoding.EncodeToString(data),
+		"precision": strconv.Itoa(precision), "scale": strconv.Itoa(scale)}
 }

@@ -18,8 +18,7 @@ func (s *schema) Respell(document, payload []byte) []byte {
 	return respeller{schema: s}.document(document, payload)
 }
 
-// Variant gives the precision 0 to each decimal that is written as a number, as confluent-kafka-go
-// does.
+// Variant replaces each decimal that is written as a number with confluent-kafka-go's fields.
 func (s *schema) Variant(document, payload []byte) []byte {
 	if s.types().messages[decimalName] == nil {
 		return nil
@@ -73,8 +72,8 @@ func (r respeller) message(descriptor protoreflect.MessageDescriptor, value any)
 	case isObject && (l.form == objectForm || l.form == anyForm && len(members) < len(l.byNumber)):
 		return r.members(l, members)
 	case r.hasVaried != nil && l.notation != nil && l.name == decimalName:
-		if decimal := parseDecimal(value); decimal != nil {
-			decimal["precision"], *r.hasVaried = "0", true
+		if decimal := parseGoDecimal(value); decimal != nil {
+			*r.hasVaried = true
 			return decimal
 		}
 	}
