@@ -79,3 +79,17 @@ func TestPerKeyKnowsWhetherItsTopicHasGrown(t *testing.T) {
 	topic.AddPartitions(1)
 	require.Contains(t, logged(t, check), "cannot check topic spread for the order of each key")
 }
+
+// Retention or the application can delete records between the requests for the log start and the records.
+func TestRecordsAreDeletedDuringARead(t *testing.T) {
+	remote, k := faulty(t, fk.Topic("t", 1))
+	remote.Topic("t").Produce(fk.V("a"), fk.V("b"), fk.V("c"))
+	remote.Group("g").SetCommitted("t", map[int32]int64{0: 0})
+	deleteAtNextFetch := func(before int64) {
+		remote.On(fk.Fetch).Times(1).Before(func(*fk.Call) { remote.Topic("t").DeleteRecords(0, before) })
+	}
+	deleteAtNextFetch(1)
+	require.Len(t, k.Topic("t").Records(), 2)
+	deleteAtNextFetch(2)
+	k.Group("g").RequireLag(t, 1)
+}

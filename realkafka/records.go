@@ -2,6 +2,7 @@ package realkafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -36,6 +37,8 @@ func (c *cluster) scanWithMarkers(ctx context.Context, s span, isolation int8, v
 		opts := kgo.ProcessFetchPartitionOpts{Offset: s.from, IsolationLevel: level, Topic: *s.topic.Topic, Partition: s.partition, KeepControlRecords: true}
 		fetched, next := kgo.ProcessFetchPartition(opts, raw, kgo.DefaultDecompressor(), nil)
 		switch {
+		case errors.Is(fetched.Err, kerr.OffsetOutOfRange): // the caller must read the log's bounds again
+			return fmt.Errorf("offset %d is gone: %w", s.from, errPending)
 		case fetched.Err != nil:
 			return fetched.Err
 		case next <= s.from:
@@ -121,12 +124,16 @@ func (c *cluster) CountRecords(topic string, partition int32, from int64, commit
 		isolation = readCommitted
 	}
 	c.found(c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
+		start, err := c.listOffsets(ctx, topic, []int32{partition}, earliest, isolation)
+		if err != nil {
+			return err
+		}
 		end, err := c.listOffsets(ctx, topic, []int32{partition}, latest, isolation)
 		if err != nil {
 			return err
 		}
 		n = 0 // an earlier attempt may have counted some
-		return c.scan(ctx, span{t, partition, from, end[partition]}, isolation, func(*kgo.Record) bool {
+		return c.scan(ctx, span{t, partition, max(from, start[partition]), end[partition]}, isolation, func(*kgo.Record) bool {
 			n++
 			return n <= limit
 		})
