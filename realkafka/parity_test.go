@@ -84,3 +84,15 @@ func TestProduceKeepsTimestampZero(t *testing.T) {
 	require.False(t, records[1].Timestamp.Before(before))
 	require.False(t, records[2].Timestamp.Before(before))
 }
+
+func TestInvalidNameIsAMissingTopic(t *testing.T) {
+	t.Parallel()
+	for _, k := range []*fk.Cluster{fk.Start(t), start(t)} {
+		require.Zero(t, k.Topic("a b").Partitions())
+		k.Group("absent").AwaitStable(t, 0) // it fails after any failed read
+	}
+	k, err := fk.New(realkafka.FromEnv())
+	require.NoError(t, err)
+	defer k.Close()
+	require.ErrorIs(t, k.Topic("a b").Create(1), kerr.InvalidTopicException)
+}

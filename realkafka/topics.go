@@ -27,7 +27,7 @@ func describe(ctx context.Context, from kmsg.Requestor, topic string) (topicMeta
 	if err != nil {
 		return topicMetadata{}, err
 	}
-	if len(resp.Topics) != 1 || resp.Topics[0].ErrorCode == kerr.UnknownTopicOrPartition.Code {
+	if len(resp.Topics) != 1 || isMissing(resp.Topics[0]) {
 		return topicMetadata{}, notFoundError(fmt.Sprintf("there is no topic %q", topic))
 	}
 	t := resp.Topics[0]
@@ -35,6 +35,10 @@ func describe(ctx context.Context, from kmsg.Requestor, topic string) (topicMeta
 		return cmp.Compare(a.Partition, b.Partition)
 	})
 	return t, kerr.ErrorForCode(t.ErrorCode)
+}
+
+func isMissing(t topicMetadata) bool {
+	return t.ErrorCode == kerr.UnknownTopicOrPartition.Code || t.ErrorCode == kerr.InvalidTopicException.Code
 }
 
 // describeIfExists is like describe, but returns the zero value for a missing topic.
