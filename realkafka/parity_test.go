@@ -96,3 +96,15 @@ func TestInvalidNameIsAMissingTopic(t *testing.T) {
 	defer k.Close()
 	require.ErrorIs(t, k.Topic("a b").Create(1), kerr.InvalidTopicException)
 }
+
+// In ListOffsets, negative timestamps have special meanings.
+func TestOffsetAtATimeBefore1970(t *testing.T) {
+	t.Parallel()
+	for _, k := range []*fk.Cluster{fk.Start(t, fk.Topic("early", 1)), start(t, fk.Topic("early", 1))} {
+		k.Topic("early").Produce(fk.V("a").At(time.Now().Add(-time.Hour)), fk.V("b"))
+		for _, at := range []time.Time{{}, time.UnixMilli(-1), time.UnixMilli(-3)} {
+			offset, _ := k.Topic("early").OffsetAt(0, at)
+			require.Zero(t, offset, "%s, real %t", at, k.IsReal())
+		}
+	}
+}

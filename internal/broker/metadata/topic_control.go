@@ -372,7 +372,8 @@ func (st *Store) OffsetAt(name string, index int32, t time.Time) (int64, error) 
 	defer st.Codecs.Put(scratch)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	res := p.log.ListOffsets(t.UnixMilli(), partitionlog.ListOptions{Codecs: scratch})
+	timestamp := max(0, t.UnixMilli()) // negative values have special meanings
+	res := p.log.ListOffsets(timestamp, partitionlog.ListOptions{Codecs: scratch})
 	if res.Offset < 0 {
 		return p.log.End(), nil
 	}
