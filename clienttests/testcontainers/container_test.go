@@ -85,6 +85,22 @@ func TestRestartKeepsRecordsAndOffsets(t *testing.T) {
 	})
 }
 
+func TestStartAndStopAfterTheBrokersOwnCalls(t *testing.T) {
+	eachModule(t, func(t *testing.T, c broker, address, _ string) {
+		k := c.Fakekafka()
+		node := k.Broker(k.NodeIDs()[0])
+		require.NoError(t, node.Kill()) // instead of "docker kill"
+		require.NoError(t, c.Start(t.Context()))
+		require.NoError(t, newClient(t, address).Ping(limited(t)))
+
+		require.NoError(t, errors.Join(c.Stop(t.Context(), nil), node.Start(), c.Start(t.Context())))
+		require.True(t, c.IsRunning())
+
+		require.NoError(t, errors.Join(c.Stop(t.Context(), nil), node.Start(), c.Stop(t.Context(), nil)))
+		require.Error(t, newClient(t, address).Ping(limited(t)))
+	})
+}
+
 func TestRestartNeedsAContainerThatKeepsItsData(t *testing.T) {
 	for want, opt := range map[string]option{
 		"AutoRemove": testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),

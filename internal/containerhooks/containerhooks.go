@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -40,6 +41,11 @@ func ListenBeside(k *fakekafka.Cluster, port uint16, log *slog.Logger) (sockets 
 			keeper.Keep(socket.(*net.TCPListener))
 		}
 	}, nil
+}
+
+// BrokerRuns reports whether a broker is running.
+func BrokerRuns(k *fakekafka.Cluster, id int) bool {
+	return slices.ContainsFunc(core.Of(k).Brokers(), func(b core.Broker) bool { return b.ID == id && b.Running })
 }
 
 // SetSCRAM sets a user's password for SCRAM-SHA-256 or SCRAM-SHA-512. It needs no SASL listener.

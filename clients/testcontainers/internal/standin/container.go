@@ -16,6 +16,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
 // Container is a testcontainers.Container. Its methods are safe for concurrent use.
@@ -29,8 +30,7 @@ type Container struct {
 
 	mu        sync.Mutex
 	status    container.ContainerState // StateRemoving after Terminate
-	brokerUp  bool
-	hostPorts map[uint16]uint16 // by the port inside the container
+	hostPorts map[uint16]uint16        // by the port inside the container
 	stopHTTP  []func()
 }
 
@@ -65,7 +65,7 @@ func Run(ctx context.Context, m Module, image string, opts []testcontainers.Cont
 func create(m Module, r *request) (_ *Container, err error) {
 	var id [32]byte
 	_, _ = rand.Read(id[:]) // it never fails
-	c := &Container{id: hex.EncodeToString(id[:]), module: m, request: r, log: newLog(), status: container.StateCreated, brokerUp: true}
+	c := &Container{id: hex.EncodeToString(id[:]), module: m, request: r, log: newLog(), status: container.StateCreated}
 	if c.hostPorts, err = r.hostPorts(m); err != nil {
 		return nil, err
 	}
@@ -159,19 +159,19 @@ func (c *Container) Start(ctx context.Context) error {
 
 // launch opens all ports. The caller holds c.mu.
 func (c *Container) launch() error {
-	if c.status == container.StateRunning {
-		return nil
-	}
 	if c.status == container.StateExited {
 		if err := c.request.checkRestart(); err != nil {
 			return err
 		}
 	}
-	if !c.brokerUp {
+	// The test can also stop and start the broker itself, so the status does not show whether it runs.
+	if !containerhooks.BrokerRuns(c.server.Cluster, c.broker.ID()) {
 		if err := c.broker.Start(); err != nil {
 			return err
 		}
-		c.brokerUp = true
+	}
+	if c.status == container.StateRunning {
+		return nil
 	}
 	for _, port := range c.module.HTTPPorts {
 		bound, stop, err := c.serveHTTP(c.hostPorts[port], c.server.Handlers[port])
@@ -211,10 +211,7 @@ func (c *Container) halt() {
 	if c.status == container.StateRunning {
 		c.status = container.StateExited
 	}
-	if c.brokerUp {
-		c.brokerUp = false
-		_ = c.broker.Stop() // it fails only if the test has stopped the broker or closed the cluster
-	}
+	_ = c.broker.Stop() // it fails only if the broker is stopped or the cluster is closed
 }
 
 // Terminate stops the container and closes its cluster. It does so even if the context has ended or
