@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
@@ -48,6 +49,33 @@ func firstShardError(err error) error {
 
 // Unled returns false, because GroupState waits for the coordinator.
 func (c *cluster) Unled(string) bool { return false }
+
+// UnsupportedGroup finds a share group or streams group, which GroupState does not describe. It asks
+// only the group's coordinator, because another broker may be down.
+func (c *cluster) UnsupportedGroup(id string) (kind string, hasMembers bool) {
+	if !c.consumerGroups {
+		return "", false
+	}
+	c.found(c.retry(func(ctx context.Context) error {
+		coordinator := c.admin.FindGroupCoordinators(ctx, id)[id]
+		if coordinator.Err != nil {
+			return coordinator.Err
+		}
+		req := kmsg.NewPtrListGroupsRequest()
+		req.TypesFilter = []string{"share", "streams"}
+		resp, err := req.RequestWith(ctx, c.broker(coordinator.NodeID, probeTimeout))
+		if err != nil {
+			return err
+		}
+		for _, g := range resp.Groups {
+			if g.Group == id && slices.Contains(req.TypesFilter, g.GroupType) { // old versions have no filter
+				kind, hasMembers = g.GroupType, g.GroupState != "Empty"
+			}
+		}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	}))
+	return kind, hasMembers
+}
 
 func (c *cluster) classicGroup(ctx context.Context, id string) (groups.State, error) {
 	described, err := c.admin.DescribeGroups(ctx, id)

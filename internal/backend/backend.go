@@ -83,6 +83,16 @@ func CountRecords(b Backend, topic string, partition int32, from, end int64, rea
 	return end - from
 }
 
+// UnsupportedGroup reports whether GroupState does not find a group because of its type. If so, it
+// returns that type, such as "share", and whether the group has members. Otherwise it returns "".
+// Older releases of realkafka cannot tell.
+func UnsupportedGroup(b Backend, id string) (kind string, hasMembers bool) {
+	if b, ok := b.(interface{ UnsupportedGroup(string) (string, bool) }); ok {
+		return b.UnsupportedGroup(id)
+	}
+	return "", false
+}
+
 // Connector connects to a real cluster.
 type Connector func() (Backend, error)
 

@@ -75,6 +75,12 @@ func Absence(b backend.Backend, id string) string {
 	if b.Unled(id) {
 		return "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
 	}
+	switch kind, hasMembers := backend.UnsupportedGroup(b, id); {
+	case hasMembers:
+		return "a " + kind + " group with members; fakekafka cannot check such a group on a real cluster"
+	case kind != "":
+		return "an empty " + kind + " group; fakekafka cannot check such a group on a real cluster"
+	}
 	return "no such group"
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
@@ -22,7 +23,8 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	g, ok := c.group(id)
 	switch {
 	case !ok:
-		ok, saw = n == 0 && !c.b.Unled(id), Absence(c.b, id)
+		_, hasMembers := backend.UnsupportedGroup(c.b, id)
+		ok, saw = n == 0 && !hasMembers && !c.b.Unled(id), Absence(c.b, id)
 	case len(g.Members) != n:
 		ok, saw = false, g.summary()
 	case n > 0:

@@ -1,0 +1,39 @@
+package realkafka_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// ended returns a context with which a wait checks its condition and does not wait.
+func ended(t *testing.T) context.Context {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	return ctx
+}
+
+func TestShareGroupWithAMemberIsNotEmpty(t *testing.T) {
+	t.Parallel()
+	k := start(t, fk.Topic("queue", 1))
+	g, c := k.Group("queue"), client(t, k)
+	heartbeat := func(epoch int32) {
+		req := kmsg.NewPtrShareGroupHeartbeatRequest()
+		req.GroupID, req.MemberID, req.MemberEpoch, req.SubscribedTopicNames = g.ID(), "member", epoch, []string{"queue"}
+		resp, err := req.RequestWith(t.Context(), c)
+		require.NoError(t, err)
+		require.Zero(t, resp.ErrorCode)
+	}
+	g.AwaitStable(t, 0)
+	heartbeat(0) // joins
+	for _, err := range []error{g.Stable(ended(t), 0), g.Stable(ended(t), 1), g.LagAtMost(ended(t), 0)} {
+		require.ErrorContains(t, err, "a share group with members; fakekafka cannot check")
+	}
+	k.Group("absent").AwaitStable(t, 0)
+	heartbeat(-1) // leaves
+	g.AwaitStable(t, 0)
+}
