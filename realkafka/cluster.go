@@ -144,12 +144,16 @@ func (c *cluster) CheckOpen() error {
 	return nil
 }
 
+// CreatedTopics returns the sorted topics that this connection has created and not deleted.
+func (c *cluster) CreatedTopics() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Sorted(maps.Keys(c.created))
+}
+
 // DeleteTopics gives up once the cluster is unreachable, so that it waits for only one timeout.
 func (c *cluster) DeleteTopics(prefix string) (err error) {
-	c.mu.Lock()
-	topics := slices.Sorted(maps.Keys(c.created))
-	c.mu.Unlock()
-	topics = slices.DeleteFunc(topics, func(topic string) bool { return !strings.HasPrefix(topic, prefix) })
+	topics := slices.DeleteFunc(c.CreatedTopics(), func(topic string) bool { return !strings.HasPrefix(topic, prefix) })
 	for i, topic := range topics {
 		failure := c.DeleteTopicNow(topic)
 		err = errors.Join(err, failure)

@@ -37,3 +37,19 @@ func TestShareGroupWithAMemberIsNotEmpty(t *testing.T) {
 	heartbeat(-1) // leaves
 	g.AwaitStable(t, 0)
 }
+
+// Kafka assigns a new topic that matches a regex only after several seconds.
+func TestLagCoversAnUnassignedTopicOfARegex(t *testing.T) {
+	remote, k := faulty(t, fk.Topic("orders-1", 1))
+	member := remote.Join("g", fk.Member{Protocol: fk.Consumer, Regex: "orders-.*"})
+	g := k.Group("g")
+	g.AwaitBalanced(t)
+	require.NoError(t, member.FallSilent())
+	for _, name := range []string{"orders-2", "other"} {
+		require.NoError(t, k.Topic(name).Create(1))
+		require.NoError(t, k.Topic(name).Produce(fk.V("a")))
+	}
+	g.RequireLag(t, 1)
+	require.NoError(t, k.Topic("orders-2").Delete())
+	g.RequireLag(t, 0)
+}

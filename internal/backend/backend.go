@@ -93,6 +93,15 @@ func UnsupportedGroup(b Backend, id string) (kind string, hasMembers bool) {
 	return "", false
 }
 
+// CreatedTopics returns the topics that the handles have created on a real cluster. It returns nil
+// for the embedded broker and for older releases of realkafka.
+func CreatedTopics(b Backend) []string {
+	if b, ok := b.(interface{ CreatedTopics() []string }); ok {
+		return b.CreatedTopics()
+	}
+	return nil
+}
+
 // Connector connects to a real cluster.
 type Connector func() (Backend, error)
 

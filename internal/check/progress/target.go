@@ -73,7 +73,7 @@ func (g group) regexIsStale() bool {
 	}
 	return slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
 		return slices.ContainsFunc(g.matching(m.SubscribedRegex), func(topic string) bool {
-			return !assigned[topic] && g.broker.Groups.MaySee(g.ID, m.ID, topic)
+			return !assigned[topic] && g.maySee(g.ID, m.ID, topic)
 		})
 	})
 }

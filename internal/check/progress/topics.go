@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
@@ -34,10 +35,15 @@ func (p *patterns) match(pattern, topic string) bool {
 	return re != nil && re.MatchString(topic)
 }
 
-// matching returns the topics that a pattern matches now. A real cluster is not asked for them.
+// matching returns the topics that a pattern matches now. On a real cluster it considers only the
+// test's own topics, because ACLs may hide others from the group.
 func (c *Checker) matching(pattern string) []string {
-	if c.broker == nil || pattern == "" {
+	if pattern == "" {
 		return nil
+	}
+	differs := func(topic string) bool { return !c.patterns.match(pattern, topic) }
+	if c.broker == nil {
+		return slices.DeleteFunc(backend.CreatedTopics(c.b), differs)
 	}
 	p, meta := &c.patterns, c.broker.Meta.Load()
 	if p.matched == nil || p.version != meta.Version {
@@ -45,7 +51,7 @@ func (c *Checker) matching(pattern string) []string {
 	}
 	topics, ok := p.matched[pattern]
 	if !ok {
-		topics = slices.DeleteFunc(slices.Clone(meta.TopicNames()), func(topic string) bool { return !p.match(pattern, topic) })
+		topics = slices.DeleteFunc(slices.Clone(meta.TopicNames()), differs)
 		p.matched[pattern] = topics
 	}
 	return topics
@@ -57,8 +63,12 @@ func (c *Checker) Subscribes(group string, m groups.MemberState, topic string) b
 	if _, named := slices.BinarySearch(m.Subscribed, topic); named || m.Subscribed == nil && m.Protocol == groupstate.Classic {
 		return true
 	}
-	return m.SubscribedRegex != "" && c.patterns.match(m.SubscribedRegex, topic) &&
-		(c.broker == nil || c.broker.Groups.MaySee(group, m.ID, topic))
+	return m.SubscribedRegex != "" && c.patterns.match(m.SubscribedRegex, topic) && c.maySee(group, m.ID, topic)
+}
+
+// maySee reports whether the ACLs let a member's regex match a topic. It assumes so on a real cluster.
+func (c *Checker) maySee(group, member, topic string) bool {
+	return c.broker == nil || c.broker.Groups.MaySee(group, member, topic)
 }
 
 // subscribed returns the topics that members name or match. Some may not exist.
@@ -69,7 +79,7 @@ func (g group) subscribed() map[string]bool {
 			topics[topic] = true
 		}
 		for _, topic := range g.matching(m.SubscribedRegex) {
-			if !topics[topic] && g.broker.Groups.MaySee(g.ID, m.ID, topic) {
+			if !topics[topic] && g.maySee(g.ID, m.ID, topic) {
 				topics[topic] = true
 			}
 		}
