@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
@@ -22,9 +23,12 @@ func TestShareGroupWithAMemberIsNotEmpty(t *testing.T) {
 	k := start(t, fk.Topic("queue", 1))
 	g, c := k.Group("queue"), client(t, k)
 	heartbeat := func(epoch int32) {
+		// Old versions of franz-go cannot route this request.
+		coordinator := kadm.NewClient(c).FindGroupCoordinators(t.Context(), g.ID())[g.ID()]
+		require.NoError(t, coordinator.Err)
 		req := kmsg.NewPtrShareGroupHeartbeatRequest()
 		req.GroupID, req.MemberID, req.MemberEpoch, req.SubscribedTopicNames = g.ID(), "member", epoch, []string{"queue"}
-		resp, err := req.RequestWith(t.Context(), c)
+		resp, err := req.RequestWith(t.Context(), c.Broker(int(coordinator.NodeID)))
 		require.NoError(t, err)
 		require.Zero(t, resp.ErrorCode)
 	}
