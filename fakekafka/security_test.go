@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -187,6 +188,20 @@ func TestCertificateChangesAffectOnlyNewConnections(t *testing.T) {
 	require.ErrorContains(t, dialRaw(t, k, "app").withTLS(config), "not valid for any names")
 	k.RotateCertificate()
 	require.NoError(t, dialRaw(t, k, "app").withTLS(config))
+}
+
+func TestCertificateNamesTheHostOfEachBroker(t *testing.T) {
+	t.Parallel()
+	onLoopback := func(network, _ string) (net.Listener, error) { return net.Listen(network, "127.0.0.1:0") }
+	k := fakekafka.Start(t, fakekafka.TLS(nil), fakekafka.ListenFunc(onLoopback),
+		fakekafka.Broker(1, ""), fakekafka.Broker(2, "127.0.0.2:0"), fakekafka.Broker(3, "127.0.0.3:0"))
+	r := dialRaw(t, k, "app")
+	require.NoError(t, r.withTLS(k.ClientTLS()))
+	served := r.Conn.(*tls.Conn).ConnectionState().PeerCertificates[0]
+	for _, host := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
+		require.NoError(t, served.VerifyHostname(host))
+	}
+	require.Error(t, served.VerifyHostname("127.0.0.4"))
 }
 
 func TestPanicInSecurityCallbackFailsTest(t *testing.T) {

@@ -68,6 +68,11 @@ func (c *Cluster) newRealm() (*authn.Realm, error) {
 		}
 	}
 	security.Release = o.Release
+	for _, bind := range o.Nodes {
+		if bind != nil {
+			security.Binds = append(security.Binds, *bind)
+		}
+	}
 	if security.Validator != nil {
 		security.Validator = c.guardValidator(security.Validator)
 	}

@@ -35,6 +35,8 @@ type Options struct {
 	Validator   sasl.Validator // nil: sasl.UnsecuredJWT
 	Release     *release.Release
 
+	// Binds are the addresses that single brokers bind in place of the first listener's.
+	Binds []listener.Addr
 	// Replaced lists the users whose password AddUser has changed.
 	Replaced []string
 	// Accounts are like Users, but each is valid for one mechanism. An account replaces the password
@@ -95,7 +97,7 @@ func NewRealm(o Options, listeners []listener.Listener, config map[string]string
 		s := settings{config, "listener.name." + strings.ToLower(l.Name) + ".", used}
 		var err error
 		if l.Protocol.TLS() && r.Certs == nil {
-			r.Certs, err = certs.NewStore(o.TLSConfig, hosts(listeners))
+			r.Certs, err = certs.NewStore(o.TLSConfig, hosts(listeners, o.Binds))
 		}
 		if err == nil && l.Protocol.TLS() {
 			err = p.configureTLS(r, o, s)
@@ -130,16 +132,22 @@ func number(value string, fallback int64) int64 {
 }
 
 // hosts returns the names by which clients may reach the TLS listeners.
-func hosts(listeners []listener.Listener) (names []string) {
+func hosts(listeners []listener.Listener, brokerBinds []listener.Addr) (names []string) {
+	var binds []listener.Addr
+	if listeners[0].Protocol.TLS() {
+		binds = slices.Clone(brokerBinds)
+	}
 	for _, l := range listeners {
-		if !l.Protocol.TLS() {
-			continue
+		if l.Protocol.TLS() {
+			names, binds = append(names, l.Endpoint().Host), append(binds, l.Bind)
 		}
-		names = append(names, l.Endpoint().Host)
-		if l.Bind.Wildcard() {
-			names = append(names, machineNames()...)
-		} else {
-			names = append(names, l.Bind.Host)
+	}
+	if slices.ContainsFunc(binds, listener.Addr.Wildcard) {
+		names = append(names, machineNames()...)
+	}
+	for _, bind := range binds {
+		if !bind.Wildcard() {
+			names = append(names, bind.Host)
 		}
 	}
 	return names
