@@ -31,7 +31,7 @@ const maxHints = textfmt.MaxItems
 func (k *Cluster) diagnose() diagnose.Cluster {
 	c := k.embedded()
 	b := diagnose.Broker{
-		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers, Shares: c.Shares,
+		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers, Shares: c.Shares, Authorizer: c.Authorizer,
 		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, Processes: c.Processes, ClientTraces: c.ClientTraces,
 	}
 	return diagnose.Cluster{

@@ -38,8 +38,9 @@ type Authorizer struct {
 	Policy acl.Policy // its ACLs change only on the control loop
 	Usage  acl.Usage
 
-	meta    *metadata.Store
-	journal *journal.Journal
+	meta     *metadata.Store
+	journal  *journal.Journal
+	listings listings
 }
 
 // Unused reports whether a config is set, but has no effect because there is no authorizer.

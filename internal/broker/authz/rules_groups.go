@@ -33,6 +33,9 @@ func subscribedTopics(req *kmsg.ConsumerGroupHeartbeatRequest) []string {
 
 // limitRegexes gives the coordinator the subject that it passes to Authorizer.TopicFilter.
 func limitRegexes(c *call) (protocol.Response, error) {
+	if req, ok := c.Body.(*kmsg.ConsumerGroupHeartbeatRequest); ok && req.SubscribedTopicRegex != nil && *req.SubscribedTopicRegex != "" {
+		c.noteListing(true)
+	}
 	c.Access = &transport.Access{Subject: c.subject.Host + subjectSeparator + c.subject.Principal}
 	return c.next()
 }

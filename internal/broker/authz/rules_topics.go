@@ -36,6 +36,9 @@ func metadataTopics(c *call) (protocol.Response, error) {
 
 func limitMetadata(c *call, resp *kmsg.MetadataResponse) {
 	if len(c.Body.(*kmsg.MetadataRequest).Topics) == 0 {
+		if len(resp.Topics) > 0 { // an empty list of topics asks only for the brokers
+			c.noteListing(false)
+		}
 		resp.Topics = slices.DeleteFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool {
 			return !c.may(topic(acl.Describe, *t.Topic))
 		})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
@@ -36,6 +37,7 @@ type Broker struct {
 	Groups       *coordinator.Groups
 	Txns         *coordinator.Transactions
 	Shares       *share.Manager
+	Authorizer   *authz.Authorizer // nil without ACLs
 	Faults       *fault.Injector
 	Processes    *process.Registry
 	ClientTraces func(scope string) []*broker.ClientTrace

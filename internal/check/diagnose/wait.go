@@ -139,6 +139,7 @@ func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 	if w.For == General {
 		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
 	}
+	all = append(all, c.hiddenTopics(w.Topic))
 	traces := c.Broker.ClientTraces(c.Scope)
 	needsClient := w.Group == "" // any process may be the one that has work to do
 	inputs := map[string]bool{}
