@@ -44,7 +44,8 @@ func OnUser(principal string) ACLResource {
 }
 
 // Allow returns an ACL that allows an operation. A principal without a type, such as "alice", means
-// "User:alice". "*" matches everyone, and a client that has not authenticated is "ANONYMOUS".
+// "User:alice". A name that contains a colon needs that prefix. "*" matches everyone, and a client
+// that has not authenticated is "ANONYMOUS".
 func Allow(principal string, op ACLOperation, on ACLResource) ACL {
 	return ACL{Principal: acl.Principal(principal), Host: acl.Wildcard, Operation: op, Resource: on}
 }

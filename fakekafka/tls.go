@@ -15,13 +15,19 @@ import (
 // TLS makes the brokers serve TLS. If config is nil or has no certificate, they serve one from a
 // generated CA, valid for loopback and the listeners' hosts. Clients connect with
 // [Cluster.ClientTLS] or the files of [Cluster.WriteTLSFiles]. A [DataDir] keeps the CA.
+//
+// Those clients also trust the chains in config.Certificates. For librdkafka, a chain must include
+// its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient. A
+// configuration from GetConfigForClient also overrides ssl.enabled.protocols, and calls such as
+// [Cluster.ExpireCertificate] do not affect it.
 func TLS(config *tls.Config) Option {
 	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }
 
 // MutualTLS makes the brokers serve TLS and require a client certificate, from the generated CA or
 // from the ClientCAs given to [TLS]. Without SASL, the certificate's subject is the client's
-// principal, such as "User:CN=alice".
+// principal, such as "User:CN=alice". A ClientAuth given to [TLS] takes precedence, even if it makes
+// the certificate optional.
 func MutualTLS() Option {
 	return embeddedOnly("MutualTLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true }))
 }
@@ -123,7 +129,8 @@ func (k *Cluster) ExpireCertificate() error {
 }
 
 // RotateCertificate makes the brokers serve a new valid certificate from the generated CA to new
-// connections. It also undoes [Cluster.ExpireCertificate].
+// connections. It also undoes [Cluster.ExpireCertificate]. If the clients trust only your own CA, use
+// [Cluster.ServeCertificate] instead.
 func (k *Cluster) RotateCertificate() error {
 	k.helper.Helper()
 	return k.withCerts("RotateCertificate", (*certs.Store).Rotate)
