@@ -17,9 +17,7 @@ import (
 // [Cluster.ClientTLS] or the files of [Cluster.WriteTLSFiles]. A [DataDir] keeps the CA.
 //
 // Those clients also trust the chains in config.Certificates. For librdkafka, a chain must include
-// its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient. A
-// configuration from GetConfigForClient also overrides ssl.enabled.protocols, and calls such as
-// [Cluster.ExpireCertificate] do not affect it.
+// its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient.
 func TLS(config *tls.Config) Option {
 	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }

@@ -28,7 +28,8 @@ type Policy struct {
 
 	certs      *certs.Store
 	identity   certs.Identity
-	clientAuth tls.ClientAuthType
+	configured tls.ClientAuthType // by MutualTLS or ssl.client.auth
+	clientAuth tls.ClientAuthType // configured, combined with the user's tls.Config
 	versions   []uint16 // empty: Go's defaults
 	rules      certs.Rules
 }
@@ -45,13 +46,15 @@ func (p *Policy) configureTLS(r *Realm, o Options, s settings) (err error) {
 	} else if !own && p.Protocol.SASL() { // Kafka applies only the prefixed setting to SASL_SSL (KIP-684)
 		auth = ""
 	}
-	switch {
-	case o.TLSConfig != nil && o.TLSConfig.ClientAuth != tls.NoClientCert:
-		p.clientAuth = o.TLSConfig.ClientAuth
-	case auth == "required":
-		p.clientAuth = tls.RequireAndVerifyClientCert
-	case auth == "requested":
-		p.clientAuth = tls.VerifyClientCertIfGiven
+	switch auth {
+	case "required":
+		p.configured = tls.RequireAndVerifyClientCert
+	case "requested":
+		p.configured = tls.VerifyClientCertIfGiven
+	}
+	p.clientAuth = p.configured
+	if o.TLSConfig != nil {
+		p.clientAuth = certs.ClientAuth(o.TLSConfig.ClientAuth, p.configured)
 	}
 	asksForCertificate := given == "required" || given == "requested"
 	if asksForCertificate && p.clientAuth == tls.NoClientCert { // only for lack of the prefix
@@ -155,11 +158,7 @@ func (p *Policy) RequiresCertificate() bool {
 
 // TLSConfig returns the configuration for one new connection of a TLS listener.
 func (p *Policy) TLSConfig() *tls.Config {
-	c := p.certs.ServerConfig(p.identity, p.clientAuth)
-	if len(p.versions) > 0 {
-		c.MinVersion, c.MaxVersion = slices.Min(p.versions), slices.Max(p.versions)
-	}
-	return c
+	return p.certs.ServerConfig(p.identity, p.configured, p.versions...)
 }
 
 // Principal returns the principal of a connection after its TLS handshake.

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
@@ -49,8 +48,8 @@ func (s *Store) ImportCA(data []byte) error {
 	}
 	s.ca, s.trusted[0] = &ca, ca.Leaf
 	s.chooseClock()
-	if concurrent.Load(&s.current) != nil {
-		return s.Rotate()
+	if s.generated {
+		return s.generateBase()
 	}
 	return nil
 }

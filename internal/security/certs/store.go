@@ -23,7 +23,9 @@ type Store struct {
 	caFile  string                              // see CAFile
 	trusted []*x509.Certificate                 // the CA, and the chains of the user's certificates
 	now     func() time.Time                    // for verifying certificates; nil means time.Now
-	current concurrent.Pointer[tls.Certificate] // nil: those of base
+	current concurrent.Pointer[tls.Certificate] // nil until the test changes the certificate
+
+	generated bool // the user gave no certificate, so that of base is from the CA
 }
 
 // NewStore generates a CA. Unless base supplies a server certificate, it also generates one for
@@ -48,9 +50,18 @@ func NewStore(base *tls.Config, hosts []string) (*Store, error) {
 	}
 	s.chooseClock()
 	if len(base.Certificates) == 0 && base.GetCertificate == nil {
-		return s, s.Rotate()
+		return s, s.generateBase()
 	}
 	return s, nil
+}
+
+// generateBase issues the certificate that is served unless the user's code selects another.
+func (s *Store) generateBase() error {
+	c, err := issue(serverTemplate(s.hosts), s.ca)
+	if err == nil {
+		s.base.Certificates, s.generated = []tls.Certificate{*c}, true
+	}
+	return err
 }
 
 // chooseClock uses real time if a certificate is not valid yet on a virtual clock.
@@ -126,42 +137,58 @@ func (s *Store) Trust(id Identity) error {
 	return err
 }
 
-// ServerConfig returns the configuration for one new connection. auth applies unless the user's
-// configuration asks for client certificates itself.
-func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType) *tls.Config {
-	c := s.complete(id, auth)
+// ServerConfig returns the configuration for one new connection. auth and versions are the listener's
+// settings. They also apply to the result of the user's GetConfigForClient.
+func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...uint16) *tls.Config {
+	c := s.complete(s.base, id, auth, versions)
+	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
+	if c.ClientAuth != tls.NoClientCert {
+		c.ClientCAs = s.withCA(cmp.Or(id.ClientCAs, c.ClientCAs))
+	}
 	if get := c.GetConfigForClient; get != nil {
 		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-			own, err := get(hello)
-			if own != nil && own.ClientAuth == tls.NoClientCert && auth != tls.NoClientCert {
-				own = own.Clone()
-				own.ClientAuth, own.ClientCAs = auth, c.ClientCAs
+			given, err := get(hello)
+			if given == nil || err != nil {
+				return nil, err
 			}
-			return own, err
+			own := s.complete(given, id, auth, versions)
+			if len(own.Certificates) == 0 && own.GetCertificate == nil {
+				own.Certificates, own.GetCertificate = c.Certificates, c.GetCertificate
+			}
+			if given.ClientAuth == tls.NoClientCert {
+				own.ClientAuth, own.ClientCAs = c.ClientAuth, c.ClientCAs
+			} else if auth != tls.NoClientCert {
+				own.ClientCAs = s.withCA(own.ClientCAs)
+			}
+			return own, nil
 		}
 	}
 	return c
 }
 
-func (s *Store) complete(id Identity, auth tls.ClientAuthType) *tls.Config {
-	c := s.base.Clone()
-	c.ClientCAs = cmp.Or(id.ClientCAs, c.ClientCAs)
-	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
+// complete returns a copy of a user's configuration with the listener's settings and certificate.
+func (s *Store) complete(given *tls.Config, id Identity, auth tls.ClientAuthType, versions []uint16) *tls.Config {
+	c := given.Clone()
 	if current := cmp.Or(id.Certificate, concurrent.Load(&s.current)); current != nil {
-		c.Certificates, c.GetCertificate = []tls.Certificate{*current}, nil
+		c.Certificates, c.GetCertificate, c.SessionTicketsDisabled = []tls.Certificate{*current}, nil, true
 	}
-	if c.ClientAuth == tls.NoClientCert {
-		c.ClientAuth = auth
+	if len(versions) > 0 {
+		c.MinVersion, c.MaxVersion = slices.Min(versions), slices.Max(versions)
 	}
-	if c.ClientAuth != tls.NoClientCert {
-		if c.ClientCAs == nil {
-			c.ClientCAs = x509.NewCertPool()
-		} else {
-			c.ClientCAs = c.ClientCAs.Clone()
-		}
-		c.ClientCAs.AddCert(s.ca.Leaf)
-	}
+	c.ClientAuth = ClientAuth(c.ClientAuth, auth)
 	return c
+}
+
+// ClientAuth combines the mode of a user's configuration with that of a listener.
+func ClientAuth(own, listener tls.ClientAuthType) tls.ClientAuthType {
+	return cmp.Or(own, listener)
+}
+
+// withCA returns a copy of pool, which may be nil, with the generated CA.
+func (s *Store) withCA(pool *x509.CertPool) *x509.CertPool {
+	pool = cmp.Or(pool, x509.NewCertPool()).Clone()
+	pool.AddCert(s.ca.Leaf)
+	return pool
 }
 
 // ClientConfig returns a configuration that trusts the cluster and has no client certificate.
