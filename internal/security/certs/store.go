@@ -179,8 +179,17 @@ func (s *Store) complete(given *tls.Config, id Identity, auth tls.ClientAuthType
 	return c
 }
 
-// ClientAuth combines the mode of a user's configuration with that of a listener.
+// ClientAuth combines the mode of a user's configuration with that of a listener. The listener can
+// require a certificate, but the user's mode decides whether it is verified.
 func ClientAuth(own, listener tls.ClientAuthType) tls.ClientAuthType {
+	if listener == tls.RequireAndVerifyClientCert {
+		switch own {
+		case tls.RequestClientCert:
+			return tls.RequireAnyClientCert
+		case tls.VerifyClientCertIfGiven:
+			return listener
+		}
+	}
 	return cmp.Or(own, listener)
 }
 
