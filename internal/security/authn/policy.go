@@ -30,7 +30,7 @@ type Policy struct {
 	identity   certs.Identity
 	configured tls.ClientAuthType // by MutualTLS or ssl.client.auth
 	clientAuth tls.ClientAuthType // configured, combined with the user's tls.Config
-	versions   []uint16 // empty: Go's defaults
+	versions   []uint16           // empty: Go's defaults
 	rules      certs.Rules
 }
 

@@ -13,8 +13,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // startIn does what the command does with its TLS directory, and returns the warnings.
@@ -70,7 +68,7 @@ func TestUnusableCAIsReportedAndKept(t *testing.T) {
 	for name, data := range map[string][]byte{
 		"empty": nil, "truncated": good[:len(good)-100], "no key": good[cut:], "no certificate": good[:cut],
 		"another key": slices.Concat(export(func(*Store) {})[:cut], good[cut:]),
-		"not a CA":    export(func(s *Store) { s.ca = concurrent.Load(&s.current) }),
+		"not a CA":    export(func(s *Store) { s.ca = new(served(s)) }),
 		"expired": export(func(s *Store) {
 			template := caTemplate()
 			template.NotAfter = time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC)

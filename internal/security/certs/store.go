@@ -141,7 +141,6 @@ func (s *Store) Trust(id Identity) error {
 // settings. They also apply to the result of the user's GetConfigForClient.
 func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...uint16) *tls.Config {
 	c := s.complete(s.base, id, auth, versions)
-	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
 	if c.ClientAuth != tls.NoClientCert {
 		c.ClientCAs = s.withCA(cmp.Or(id.ClientCAs, c.ClientCAs))
 	}
@@ -169,8 +168,9 @@ func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...u
 // complete returns a copy of a user's configuration with the listener's settings and certificate.
 func (s *Store) complete(given *tls.Config, id Identity, auth tls.ClientAuthType, versions []uint16) *tls.Config {
 	c := given.Clone()
+	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
 	if current := cmp.Or(id.Certificate, concurrent.Load(&s.current)); current != nil {
-		c.Certificates, c.GetCertificate, c.SessionTicketsDisabled = []tls.Certificate{*current}, nil, true
+		c.Certificates, c.GetCertificate = []tls.Certificate{*current}, nil
 	}
 	if len(versions) > 0 {
 		c.MinVersion, c.MaxVersion = slices.Min(versions), slices.Max(versions)
