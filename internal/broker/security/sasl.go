@@ -8,8 +8,10 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
@@ -52,7 +54,10 @@ func conclude(cn *transport.Conn, result sasl.Result, resp protocol.Response) (p
 	case result.Close && result.Code == wire.None:
 		return nil, errNoSession
 	case result.Close:
-		cn.Sleep(cn.Listener.FailureDelay)
+		// sarama waits for the mutex that its login holds, so a bubble's time would never pass.
+		if !cn.Traits(nil).Has(clientprofile.SharesBrokerLock) || !bubble.Active() {
+			cn.Sleep(cn.Listener.FailureDelay)
+		}
 		cn.Reject(errNoSession)
 	case cn.SASL.Principal() != "":
 		cn.Authenticated(cn.SASL.Principal())
