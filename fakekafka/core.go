@@ -21,6 +21,9 @@ import (
 // handle lets core.Of accept the types that embed it. The alias keeps the field unexported.
 type handle = core.Handle
 
+// ruleHandle is an alias, so that the field that embeds it is not exported.
+type ruleHandle = core.RuleHandle
+
 // newCluster returns the handle of a cluster or a scope. tb is nil outside a test.
 func newCluster(c *core.Cluster, tb testing.TB, skipped *skippedTime) *Cluster {
 	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, helper: noTest{}, skipped: skipped, began: faketime.NewMark()}

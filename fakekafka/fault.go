@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -86,6 +87,7 @@ func newCall(c *fault.Call) *Call {
 //
 // Under [Start], a rule that never acts fails the test, unless it is Optional.
 type FaultRule struct {
+	ruleHandle
 	k     *Cluster
 	rule  *fault.Rule
 	name  string
@@ -105,6 +107,7 @@ func (k *Cluster) On(api API) *FaultRule {
 		name: fmt.Sprintf("On(%s)", api),
 		rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope},
 	}
+	f.ruleHandle = core.NewRuleHandle(f.rule)
 	f.rule.At = k.callSite() // an unused rule is reported from a cleanup
 	concurrent.Append(&k.faults, f)
 	return f

@@ -15,3 +15,14 @@ func (c *Cluster) FailOnePartition(topic string, choose func([]int32) int32, cod
 		When: func(call *fault.Call) bool { return when(call.ID) },
 	})
 }
+
+// RuleHandle is embedded in *fakekafka.FaultRule.
+type RuleHandle struct{ rule *fault.Rule }
+
+// NewRuleHandle returns the handle of a rule.
+func NewRuleHandle(rule *fault.Rule) RuleHandle { return RuleHandle{rule} }
+
+func (h *RuleHandle) coreRule() *fault.Rule { return h.rule }
+
+// RuleOf returns the rule behind a handle. It may be changed until it gets its action.
+func RuleOf(h interface{ coreRule() *fault.Rule }) *fault.Rule { return h.coreRule() }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
@@ -47,4 +48,10 @@ func FittingRelease() fakekafka.Option {
 // TailStart returns the offset from which a partition's batches have at most this size together.
 func TailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64) (int64, error) {
 	return core.Of(k).Embedded().Meta.TailStart(topic, partition, bytes)
+}
+
+// AsFault makes a rule without an action select requests as a fault of kfake does.
+func AsFault(rule *fakekafka.FaultRule) *fakekafka.FaultRule {
+	core.RuleOf(rule).Kfake = &fault.KfakeTraits{}
+	return rule
 }

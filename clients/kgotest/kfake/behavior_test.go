@@ -582,6 +582,54 @@ func TestFaultsAfterWhichTheRequestTakesEffect(t *testing.T) {
 	})
 }
 
+func TestFaultsAroundATimeoutFormASequence(t *testing.T) {
+	t.Parallel()
+	const timedOut, notLeader = 7, 6
+	timeout, rejection := kerr.RequestTimedOut, kerr.NotLeaderForPartition
+	first, second := []int32{0}, []int32{1}
+	for name, c := range map[string]struct {
+		faults []kfake.Fault
+		codes  [2]map[int32]int16
+		ends   []int64
+	}{
+		"Rejection": {[]kfake.Fault{{Err: timeout}, {Err: rejection}},
+			[2]map[int32]int16{{0: timedOut, 1: timedOut}, {0: notLeader, 1: notLeader}}, []int64{1, 1}},
+		"Timeout": {[]kfake.Fault{{Err: timeout, Topic: "t"}, {Err: timeout}},
+			[2]map[int32]int16{{0: timedOut, 1: timedOut}, {0: timedOut, 1: timedOut}}, []int64{2, 2}},
+		"Observer": {[]kfake.Fault{{Err: timeout}, {Observe: true, Count: -1}},
+			[2]map[int32]int16{{0: timedOut, 1: timedOut}, {0: 0, 1: 0}}, []int64{2, 2}},
+		"AfterARejection": {[]kfake.Fault{{Err: rejection, Partitions: second}, {Err: timeout, Partitions: second}},
+			[2]map[int32]int16{{0: 0, 1: notLeader}, {0: 0, 1: timedOut}}, []int64{2, 1}},
+		"OtherPartition": {[]kfake.Fault{{Err: timeout, Partitions: second}, {Err: rejection, Partitions: first}},
+			[2]map[int32]int16{{0: notLeader, 1: timedOut}, {0: 0, 1: 0}}, []int64{1, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, r rig) {
+				h := r.Fault(c.faults...)
+				equal(t, [2]map[int32]int16{r.produceToBoth(), r.produceToBoth()}, c.codes)
+				equal(t, r.ends(), c.ends)
+				equal(t, h.Hits(), 2)
+			})
+		})
+	}
+}
+
+func TestFaultsOfAResourceFormASequence(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		faults := []kfake.Fault{
+			{Resource: "t", Err: kerr.RequestTimedOut}, {Resource: "t", Err: kerr.PolicyViolation},
+			{Resource: "t", Err: kerr.RequestTimedOut}, {Err: kerr.RequestTimedOut}, {Resource: "t", Err: kerr.InvalidConfig},
+		}
+		r.Fault(faults...)
+		for _, f := range faults {
+			resp := ask[*kmsg.AlterConfigsResponse](r.dial(0), &kmsg.AlterConfigsRequest{Resources: []kmsg.AlterConfigsRequestResource{
+				{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "t"},
+			}})
+			equal(t, resp.Resources[0].ErrorCode, f.Err.Code)
+		}
+	})
+}
+
 func TestTopicCalls(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		must(t, r.CreateTopic("new", -1, map[string]string{"retention.ms": "5000"}))

@@ -132,16 +132,34 @@ func (f *activeFault) editListing(call *fakekafka.Call) {
 // withheld holds what faults have yet to put into responses.
 type withheld struct {
 	mu      sync.Mutex
-	pending map[uint64][]func(kmsg.Response) // by Call.ID, in the order of the faults
+	pending map[uint64][]pendingErrors // by Call.ID, in the order of the faults
 }
 
-func (w *withheld) add(call *fakekafka.Call, addErrors func(kmsg.Response)) {
+type pendingErrors struct {
+	fault *activeFault
+	addTo func(kmsg.Response)
+}
+
+func (w *withheld) add(call *fakekafka.Call, errors pendingErrors) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.pending == nil {
-		w.pending = map[uint64][]func(kmsg.Response){}
+		w.pending = map[uint64][]pendingErrors{}
 	}
-	w.pending[call.ID] = append(w.pending[call.ID], addErrors)
+	w.pending[call.ID] = append(w.pending[call.ID], errors)
+}
+
+// leavesNothingFor reports whether earlier faults have failed all the resources that f selects. A
+// resource stays in the request if its error lets it take effect.
+func (w *withheld) leavesNothingFor(f *activeFault, call *fakekafka.Call) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	earlier := w.pending[call.ID]
+	isLeft := func(entry reflect.Value) bool {
+		hasFailed := slices.ContainsFunc(earlier, func(e pendingErrors) bool { return e.fault.isResource(entry) })
+		return !hasFailed && (f.Resource == "" || f.isResource(entry))
+	}
+	return len(earlier) > 0 && !slices.ContainsFunc(listsOf(kmsg.Key(call.API)).entries(call.Request), isLeft)
 }
 
 // restore adds the errors of all faults to a response. It starts with the last fault, whose
@@ -149,8 +167,8 @@ func (w *withheld) add(call *fakekafka.Call, addErrors func(kmsg.Response)) {
 func (w *withheld) restore(call *fakekafka.Call) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, addErrors := range slices.Backward(w.pending[call.ID]) {
-		addErrors(call.Response)
+	for _, errors := range slices.Backward(w.pending[call.ID]) {
+		errors.addTo(call.Response)
 	}
 	delete(w.pending, call.ID)
 }
@@ -160,10 +178,12 @@ func (w *withheld) restore(call *fakekafka.Call) {
 // returned in the opposite order, for removal.
 func (f *activeFault) addWithholdRules(when func(*fakekafka.Call) bool) []*fakekafka.FaultRule {
 	c := f.h.c
-	rule := func() *fakekafka.FaultRule { return c.k.On(fakekafka.AnyAPI).Optional().When(when) }
+	rule := func() *fakekafka.FaultRule { return f.on(fakekafka.AnyAPI).When(when) }
 	restore := rule().Rewrite(c.withheld.restore)
 	respond := rule().Handle(f.failOnlyResource)
-	edit := rule().Edit(func(call *fakekafka.Call) { c.withheld.add(call, f.withholdResource(call.Request)) })
+	edit := rule().Edit(func(call *fakekafka.Call) {
+		c.withheld.add(call, pendingErrors{f, f.withholdResource(call.Request)})
+	})
 	return []*fakekafka.FaultRule{edit, respond, restore}
 }
 

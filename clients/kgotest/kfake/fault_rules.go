@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // treatment is how a fault deals with a request.
@@ -26,21 +27,20 @@ const (
 
 // addRules expresses the fault as fakekafka's rules.
 func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
-	k := f.h.c.k
 	gets := func(t treatment, then func(*fakekafka.Call) bool) func(*fakekafka.Call) bool {
 		return func(call *fakekafka.Call) bool { return f.treatment(call) == t && then(call) }
 	}
 	always := func(*fakekafka.Call) bool { return true }
 	if f.TopicID != [16]byte{} && f.topic == "" {
-		return append(rules, k.On(fakekafka.AnyAPI).Optional().When(gets(editUnknownID, always)).Rewrite(f.editUnknownID))
+		return append(rules, f.on(fakekafka.AnyAPI).When(gets(editUnknownID, always)).Rewrite(f.editUnknownID))
 	}
 	if f.Resource != "" {
-		rules = append(rules, k.On(fakekafka.AnyAPI).Optional().When(gets(editListing, always)).Rewrite(f.editListing))
+		rules = append(rules, f.on(fakekafka.AnyAPI).When(gets(editListing, always)).Rewrite(f.editListing))
 		rules = append(rules, f.addWithholdRules(gets(withhold, f.hit))...)
 	}
 	for i := range max(len(f.Partitions), 1) {
 		add := func(when func(*fakekafka.Call) bool) *fakekafka.FaultRule {
-			rule := k.On(fakekafka.AnyAPI).Optional().Forced().When(when)
+			rule := f.on(fakekafka.AnyAPI).Forced().When(when)
 			if f.topic != "" {
 				rule.Topic(f.topic)
 			}
@@ -65,9 +65,14 @@ func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
 		}
 	}
 	if f.selectsKey(kmsg.Metadata) {
-		rules = append(rules, k.On(fakekafka.Metadata).Optional().When(gets(editMetadata, always)).Rewrite(f.editMetadata))
+		rules = append(rules, f.on(fakekafka.Metadata).When(gets(editMetadata, always)).Rewrite(f.editMetadata))
 	}
 	return rules
+}
+
+// on begins one of the fault's rules.
+func (f *activeFault) on(api fakekafka.API) *fakekafka.FaultRule {
+	return kfakehooks.AsFault(f.h.c.k.On(api).Optional())
 }
 
 // treatment also applies the selectors that fakekafka's rules lack or read more widely.
@@ -75,6 +80,9 @@ func (f *activeFault) treatment(call *fakekafka.Call) treatment {
 	key := kmsg.Key(call.API)
 	byID := f.TopicID != [16]byte{}
 	if f.TxnID != "" && !slices.Contains(transactionalIDs(call.Request), f.TxnID) {
+		return ignore
+	}
+	if f.h.c.withheld.leavesNothingFor(f, call) {
 		return ignore
 	}
 	if f.Resource != "" {

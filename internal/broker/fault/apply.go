@@ -75,7 +75,7 @@ type ruleRun struct {
 
 // admit reports whether a rule applies to the request, and counts it unless it has a Handle hook.
 func (w *ruleRun) admit(rule *Rule) bool {
-	if !rule.selects(w.in, w.call, w.left) {
+	if left := w.leftFor(rule); left == nil || !rule.selects(w.in, w.call, left) {
 		return false
 	}
 	o := w.outcome

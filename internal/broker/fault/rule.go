@@ -37,6 +37,8 @@ type Rule struct {
 	// Forced exempts Fail from protocol.FailsAllEntries and protocol.FailsTopic. Package kfake relies
 	// on that, because its faults fail only what they select.
 	Forced bool
+	// Kfake is nil, except for the rules of package kfake.
+	Kfake *KfakeTraits
 	// Times is the number of matching requests that the rule acts on, or 0 for all. After is the
 	// number that it skips first.
 	Times, After int
@@ -177,7 +179,7 @@ func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
 		return false
 	}
 	about := call.Request
-	if r.Action.Fail != nil {
+	if r.Action.Fail != nil || r.Kfake != nil {
 		about = left
 	}
 	if r.Group != "" && !slices.Contains(wire.GroupsOf(about), r.Group) {
