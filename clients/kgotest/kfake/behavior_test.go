@@ -630,6 +630,28 @@ func TestFaultsOfAResourceFormASequence(t *testing.T) {
 	})
 }
 
+// franz-go returns the error of a partition from a poll, but retries after one of a whole response.
+func TestDefaultErrorOfAFetchReachesThePoll(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		group kgo.Opt
+		fault kfake.Fault
+	}{
+		"Fetch":      {kgo.ConsumerGroup("g"), kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}}},
+		"Topic":      {kgo.ConsumerGroup("g"), kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: "t"}},
+		"ShareTopic": {kgo.ShareGroup("g"), kfake.Fault{Keys: []kmsg.Key{kmsg.ShareFetch}, Topic: "t"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, r rig) {
+				r.Fault(c.fault)
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				fails(t, r.client(c.group, kgo.ConsumeTopics("t")).PollFetches(ctx).Err(), kerr.UnknownServerError)
+			})
+		})
+	}
+}
+
 func TestTopicCalls(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		must(t, r.CreateTopic("new", -1, map[string]string{"retention.ms": "5000"}))

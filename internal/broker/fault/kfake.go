@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // This file lets the rules of package kfake meet the same requests as the faults and control
@@ -28,4 +30,14 @@ func (w *ruleRun) leftFor(rule *Rule) kmsg.Request {
 		return w.left
 	}
 	return w.in.remainder(w.r, slices.Concat(w.partial, failsReply))
+}
+
+// failsPartitionsAsKfake reports whether a Fail rule puts kfake's default error into the partitions of a
+// fetch. Kafka has that error at the top level, where franz-go hides it from the application.
+func failsPartitionsAsKfake(rule *Rule, key wire.Key) bool {
+	if rule.Kfake == nil || *rule.Action.Fail != wire.UnknownServerError {
+		return false
+	}
+	selectsPartitions := rule.Topic != "" || rule.Partition >= 0
+	return key == wire.Fetch || (key == wire.ShareFetch && selectsPartitions)
 }

@@ -16,7 +16,7 @@ import (
 // the request is served.
 func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
-	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
+	case failsRequest(rule, r):
 		return false
 	case hasSession(r.Key), rule.Topic != "", rule.Partition >= 0:
 		return true
@@ -36,8 +36,13 @@ func hidesEntries(rule *Rule, r *transport.Request) bool {
 	case wire.OffsetFetch, wire.DescribeShareGroupOffsets:
 		return protocol.SiblingError(r.Body, &protocol.Resource{}, code) == code
 	default:
-		return protocol.FailsRequest(r.Body, code)
+		return failsRequest(rule, r)
 	}
+}
+
+// failsRequest reports whether a Fail rule's error applies only to a whole request.
+func failsRequest(rule *Rule, r *transport.Request) bool {
+	return protocol.FailsRequest(r.Body, *rule.Action.Fail) && !failsPartitionsAsKfake(rule, r.Key)
 }
 
 // failsDescription reports whether a rule's error fails a whole request for metadata. Kafka's response then
