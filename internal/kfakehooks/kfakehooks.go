@@ -50,8 +50,9 @@ func TailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64)
 	return core.Of(k).Embedded().Meta.TailStart(topic, partition, bytes)
 }
 
-// AsFault makes a rule without an action select requests as a fault of kfake does.
-func AsFault(rule *fakekafka.FaultRule) *fakekafka.FaultRule {
-	core.RuleOf(rule).Kfake = &fault.KfakeTraits{}
+// AsFault makes a rule without an action select requests as a fault of kfake does. The rule also
+// meets the earlier calls with these IDs, which must not have passed their rules yet.
+func AsFault(rule *fakekafka.FaultRule, earlier []uint64) *fakekafka.FaultRule {
+	core.RuleOf(rule).Kfake = &fault.KfakeTraits{Earlier: earlier}
 	return rule
 }

@@ -652,6 +652,31 @@ func TestDefaultErrorOfAFetchReachesThePoll(t *testing.T) {
 	}
 }
 
+func TestFaultMeetsTheRequestOfARunningControl(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		const unknown = -1
+		r.Control(respond(0, func() {
+			r.DropControl()
+			r.Fault(kfake.Fault{Partitions: []int32{1}})
+		}))
+		equal(t, r.produceToBoth(), map[int32]int16{0: 0, 1: unknown})
+		equal(t, r.produceToBoth(), map[int32]int16{0: 0, 1: 0})
+
+		release := make(chan struct{})
+		r.Control(respond(0, func() {
+			r.DropControl()
+			r.SleepControl(func() { <-release })
+		}))
+		sleeper := r.dial(0).send(ping)
+		synctest.Wait()
+		r.Fault(kfake.Fault{})
+		close(release)
+		resp, err := sleeper.receive(ping)
+		must(t, err)
+		equal(t, []int16{resp.(*kmsg.ListGroupsResponse).ErrorCode, r.ping(0)}, []int16{unknown, 0})
+	})
+}
+
 func TestTopicCalls(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		must(t, r.CreateTopic("new", -1, map[string]string{"retention.ms": "5000"}))

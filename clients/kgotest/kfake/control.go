@@ -44,6 +44,26 @@ type controls struct {
 	topLevel []*activeFault
 	current  *controlRun        // has the turn
 	outcomes map[uint64]outcome // by Call.ID, between the two rules of intercept
+
+	controlled []uint64 // the IDs of the calls that are in a control function, or wait for their turn
+}
+
+// track adds a call to cs.controlled until the returned function is called.
+func (cs *controls) track(call *fakekafka.Call) (untrack func()) {
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	cs.controlled = append(cs.controlled, call.ID)
+	return func() {
+		cs.mu.Lock()
+		defer cs.mu.Unlock()
+		cs.controlled = slices.DeleteFunc(cs.controlled, func(id uint64) bool { return id == call.ID })
+	}
+}
+
+func (cs *controls) controlledCalls() []uint64 {
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	return slices.Clone(cs.controlled)
 }
 
 // Control is [Cluster.ControlKey] for every API.
@@ -182,6 +202,7 @@ func (c *Cluster) intercept() {
 
 // isControlled waits for the running control function, and reports whether any applies to the call.
 func (c *Cluster) isControlled(call *fakekafka.Call) bool {
+	defer c.controls.track(call)()
 	if !c.takeTurn() {
 		return false
 	}
@@ -241,6 +262,7 @@ func (c *Cluster) decide(call *fakekafka.Call) (out outcome, handled bool) {
 }
 
 func (c *Cluster) callFunctions(call *fakekafka.Call) (out outcome, handled bool) {
+	defer c.controls.track(call)()
 	run := &controlRun{node: int32(call.Broker), control: &control{}}
 	if !c.resume(run) {
 		return out, false

@@ -52,14 +52,17 @@ type FaultHandle struct {
 	faults []*activeFault
 	rules  []*fakekafka.FaultRule
 
+	controlled []uint64 // controls.controlled at the installation
+
 	mu      sync.Mutex
 	hits    int
 	changed chan struct{} // closed and replaced when hits changes
 }
 
-// Fault installs the faults. A control function may call it.
+// Fault installs the faults. If a control function calls it, they also apply to the request
+// that the function passes on.
 func (c *Cluster) Fault(faults ...Fault) *FaultHandle {
-	h := &FaultHandle{c: c, changed: make(chan struct{})}
+	h := &FaultHandle{c: c, controlled: c.controls.controlledCalls(), changed: make(chan struct{})}
 	for _, f := range faults {
 		h.faults = append(h.faults, h.activate(f))
 	}

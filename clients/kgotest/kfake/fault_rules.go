@@ -72,7 +72,7 @@ func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
 
 // on begins one of the fault's rules.
 func (f *activeFault) on(api fakekafka.API) *fakekafka.FaultRule {
-	return kfakehooks.AsFault(f.h.c.k.On(api).Optional())
+	return kfakehooks.AsFault(f.h.c.k.On(api).Optional(), f.h.controlled)
 }
 
 // treatment also applies the selectors that fakekafka's rules lack or read more widely.

@@ -38,16 +38,11 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 		delays: concurrent.Load(&in.delays.current).ctx,
 	}
 	w.fn = func(r *transport.Request) (protocol.Response, error) { return in.serve(r, w.outcome, fn) }
-	for _, rule := range *list {
-		if w.left == nil {
-			break
-		}
-		if alreadyFailedWithinTopic(w.partial, rule, r.Body) || !w.admit(rule) {
-			continue
-		}
-		if err := w.applyBefore(rule); err != nil {
-			return nil, err
-		}
+	if err := w.applyEach(*list); err != nil {
+		return nil, err
+	}
+	if err := w.applyEach(w.rulesFromControls()); err != nil {
+		return nil, err
 	}
 	result, err := w.handle()
 	if err != nil {
@@ -70,7 +65,25 @@ type ruleRun struct {
 	after   []*Rule           // the rules that act on the response
 	outcome *outcome
 
-	swallowed bool // a hook has consumed the request without a response
+	swallowed bool   // a hook has consumed the request without a response
+	latest    uint64 // the highest number of the rules that the request has met
+}
+
+// applyEach applies rules in order, until one ends the request.
+func (w *ruleRun) applyEach(list []*Rule) error {
+	for _, rule := range list {
+		if w.left == nil {
+			break
+		}
+		w.latest = max(w.latest, rule.number)
+		if alreadyFailedWithinTopic(w.partial, rule, w.r.Body) || !w.admit(rule) {
+			continue
+		}
+		if err := w.applyBefore(rule); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // admit reports whether a rule applies to the request, and counts it unless it has a Handle hook.

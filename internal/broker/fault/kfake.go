@@ -12,7 +12,29 @@ import (
 // functions of franz-go's kfake.
 
 // KfakeTraits marks a rule of package kfake.
-type KfakeTraits struct{}
+type KfakeTraits struct {
+	// Earlier has the IDs of the calls that the rule meets although they arrived before it.
+	Earlier []uint64
+}
+
+// addedRules returns the rules of package kfake that the request has not met yet.
+func (w *ruleRun) addedRules() (added []*Rule) {
+	for _, rule := range slices.Backward(w.in.rules.all()) {
+		if rule.number <= w.latest {
+			break
+		}
+		if rule.Kfake != nil {
+			added = append(added, rule)
+		}
+	}
+	slices.Reverse(added)
+	return added
+}
+
+// rulesFromControls returns the rules that were added while control functions had the request.
+func (w *ruleRun) rulesFromControls() []*Rule {
+	return slices.DeleteFunc(w.addedRules(), func(rule *Rule) bool { return !slices.Contains(rule.Kfake.Earlier, w.call.ID) })
+}
 
 // leftFor returns the part of the request that a rule may select, or nil. In kfake, only the first
 // fault that matches an entry acts on it, even if that fault lets the request take effect.
