@@ -51,8 +51,19 @@ func TailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64)
 }
 
 // AsFault makes a rule without an action select requests as a fault of kfake does. The rule also
-// meets the earlier calls with these IDs, which must not have passed their rules yet.
+// meets the earlier calls with these IDs, which must not have passed their rules yet, and each fetch
+// that is waiting.
 func AsFault(rule *fakekafka.FaultRule, earlier []uint64) *fakekafka.FaultRule {
 	core.RuleOf(rule).Kfake = &fault.KfakeTraits{Earlier: earlier}
 	return rule
 }
+
+// OnWake makes a rule without an action meet every fetch at the end of a wait, and no other request.
+// Its When must not block.
+func OnWake(rule *fakekafka.FaultRule) *fakekafka.FaultRule {
+	core.RuleOf(rule).Kfake = &fault.KfakeTraits{OnWake: true}
+	return rule
+}
+
+// LatestCallID returns the highest [fakekafka.Call.ID] so far. Later requests get higher ones.
+func LatestCallID() uint64 { return fault.LatestCallID() }

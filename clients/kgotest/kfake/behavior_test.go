@@ -677,6 +677,148 @@ func TestFaultMeetsTheRequestOfARunningControl(t *testing.T) {
 	})
 }
 
+// waitingFetch is a fetch of both partitions of "t" that waits at the broker.
+type waitingFetch struct {
+	conn
+	req *kmsg.FetchRequest
+}
+
+const fetchWait = 500 * time.Millisecond
+
+func (r rig) waitingFetch(incremental bool) waitingFetch {
+	f := waitingFetch{r.dial(0), &kmsg.FetchRequest{Version: 11, ReplicaID: -1, MinBytes: 1, MaxBytes: 1000, Topics: []kmsg.FetchRequestTopic{
+		{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{PartitionMaxBytes: 1000}, {Partition: 1, PartitionMaxBytes: 1000}}},
+	}}}
+	if incremental {
+		f.req.SessionID = ask[*kmsg.FetchResponse](f.conn, f.req).SessionID
+		f.req.SessionEpoch, f.req.Topics = 1, nil
+	}
+	f.req.MaxWaitMillis = int32(fetchWait.Milliseconds())
+	f.send(f.req)
+	synctest.Wait()
+	return f
+}
+
+// fetched is the summary of a Fetch response.
+type fetched struct {
+	code        int16
+	failed      []int32
+	withRecords []int32
+}
+
+func (f waitingFetch) result() (got fetched) {
+	message, err := f.receive(f.req)
+	must(f.t, err)
+	resp := message.(*kmsg.FetchResponse)
+	got.code = resp.ErrorCode
+	for _, topic := range resp.Topics {
+		for _, p := range topic.Partitions {
+			if p.ErrorCode != 0 {
+				got.failed = append(got.failed, p.Partition)
+			}
+			if len(p.RecordBatches) > 0 {
+				got.withRecords = append(got.withRecords, p.Partition)
+			}
+		}
+	}
+	return got
+}
+
+func TestFaultMeetsAWaitingFetch(t *testing.T) {
+	t.Parallel()
+	first, second := []int32{0}, []int32{1}
+	for name, c := range map[string]struct {
+		fault    kfake.Fault
+		produced []int32
+		want     fetched
+	}{
+		"SamePartition":  {kfake.Fault{Partitions: first}, first, fetched{failed: first}},
+		"OtherPartition": {kfake.Fault{Partitions: second}, first, fetched{failed: second, withRecords: first}},
+		"NoRecords":      {kfake.Fault{Partitions: second}, nil, fetched{failed: second}},
+		"TopLevel":       {kfake.Fault{TopLevel: true}, first, fetched{code: -1}},
+		"Observe":        {kfake.Fault{Observe: true, Count: -1}, first, fetched{withRecords: first}},
+	} {
+		for kind, incremental := range map[string]bool{"Full": false, "Incremental": true} {
+			t.Run(name+kind, func(t *testing.T) {
+				run(t, func(t *testing.T, r rig) {
+					f := r.waitingFetch(incremental)
+					fault := c.fault
+					fault.Keys = []kmsg.Key{kmsg.Fetch}
+					h := r.Fault(fault)
+					synctest.Wait()
+					equal(t, h.Hits(), 0)
+					if c.produced != nil {
+						r.produce(produceRequest("t", "k", time.Now(), c.produced...))
+					}
+					equal(t, f.result(), c.want)
+					equal(t, h.Hits(), 1)
+				})
+			})
+		}
+	}
+}
+
+func TestControlMeetsAWaitingFetchOnce(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		var early, late atomic.Int32
+		r.ControlKey(int16(kmsg.Fetch), respond(0, func() { early.Add(1) }))
+		f := r.waitingFetch(false)
+		r.ControlKey(int16(kmsg.Fetch), respond(0, func() { late.Add(1) }))
+		equal(t, f.result(), fetched{})
+		equal(t, []int32{early.Load(), late.Load()}, []int32{1, 1})
+
+		f = r.waitingFetch(true)
+		r.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			return &kmsg.FetchResponse{Version: req.GetVersion(), ErrorCode: 5}, nil, true
+		})
+		r.produceToBoth()
+		equal(t, f.result(), fetched{code: 5})
+		equal(t, []int32{early.Load(), late.Load()}, []int32{3, 3})
+	})
+}
+
+func TestIdleMemberGetsNoRecordThroughANewFault(t *testing.T) {
+	t.Parallel()
+	for key, group := range map[kmsg.Key]kgo.Opt{kmsg.Fetch: kgo.ConsumerGroup("g"), kmsg.ShareFetch: kgo.ShareGroup("g")} {
+		for name, block := range map[string]func(rig) (end func()){
+			"Fault": func(r rig) func() {
+				return r.Fault(kfake.Fault{Keys: []kmsg.Key{key}, Topic: "t", Err: kerr.KafkaStorageError, Count: -1}).Remove
+			},
+			"Control": func(r rig) func() {
+				var ended atomic.Bool
+				r.ControlKey(key.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+					r.KeepControl()
+					return nil, errors.New("closed"), !ended.Load()
+				})
+				return func() { ended.Store(true) }
+			},
+		} {
+			t.Run(key.Name()+name, func(t *testing.T) {
+				run(t, func(t *testing.T, r rig) {
+					r.SetGroupConfigs("g", map[string]string{"share.auto.offset.reset": "earliest"})
+					cl := r.client(group, kgo.ConsumeTopics("t"))
+					poll := func(limit time.Duration) int {
+						ctx, cancel := context.WithTimeout(t.Context(), limit)
+						defer cancel()
+						for ctx.Err() == nil {
+							if n := cl.PollFetches(ctx).NumRecords(); n > 0 {
+								return n
+							}
+						}
+						return 0
+					}
+					equal(t, poll(7200*time.Millisecond), 0)
+					end := block(r)
+					r.produce(produceRequest("t", "k", time.Now(), 0))
+					equal(t, poll(time.Second), 0)
+					end()
+					equal(t, poll(20*time.Second), 1) // sooner than the lock of a share record would expire
+				})
+			})
+		}
+	}
+}
+
 func TestTopicCalls(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		must(t, r.CreateTopic("new", -1, map[string]string{"retention.ms": "5000"}))

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // anyKey selects every API in ControlKey.
@@ -17,7 +18,9 @@ type control struct {
 	key int16
 	fn  func(kmsg.Request) (kmsg.Response, error, bool)
 
-	keep, drop bool // guarded by controls.mu
+	// These are guarded by controls.mu.
+	keep, drop bool
+	newcomer
 }
 
 // controlRun is one request's way through the control functions.
@@ -79,6 +82,8 @@ func (c *Cluster) Control(fn func(kmsg.Request) (kmsg.Response, error, bool)) {
 //   - an error and true: the connection is closed.
 //   - nil, nil and true: the client gets no response, and the connection stays open.
 //
+// A fetch that is already waiting reaches fn when its wait ends. An edit of it then has no effect.
+//
 // A function that returns true is removed, unless it has called [Cluster.KeepControl]. Functions for
 // the request's key run first, then those for every key, each in the order of their addition.
 //
@@ -91,7 +96,7 @@ func (c *Cluster) ControlKey(key int16, fn func(kmsg.Request) (kmsg.Response, er
 	c.intercept()
 	c.controls.mu.Lock()
 	defer c.controls.mu.Unlock()
-	c.controls.list = append(c.controls.list, &control{key: key, fn: fn})
+	c.controls.list = append(c.controls.list, &control{key: key, fn: fn, newcomer: arrive()})
 }
 
 // KeepControl keeps the running control function from being removed when it handles a request, now
@@ -195,8 +200,9 @@ func (c *Cluster) intercept() {
 	cs := &c.controls
 	cs.install.Do(func() {
 		cs.outcomes = map[uint64]outcome{}
-		c.k.On(fakekafka.AnyAPI).Optional().When(c.isControlled).Edit(c.runControls)
+		c.k.On(fakekafka.AnyAPI).Optional().When(c.isControlled).Edit(func(call *fakekafka.Call) { c.runControls(call, everyone) })
 		c.k.On(fakekafka.AnyAPI).Optional().When(cs.hasOutcome).Handle(cs.applyOutcome)
+		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasNewcomers).Handle(c.runNewcomers)
 	})
 }
 
@@ -207,23 +213,24 @@ func (c *Cluster) isControlled(call *fakekafka.Call) bool {
 		return false
 	}
 	defer c.endTurn()
-	functions, faults := c.controls.forKey(int16(call.API))
+	functions, faults := c.controls.forCall(call, everyone)
 	return len(functions)+len(faults) > 0
 }
 
-// forKey returns the control functions and top-level faults of an API in the order in which they run.
-func (cs *controls) forKey(key int16) (functions []*control, faults []*activeFault) {
+// forCall returns the control functions and top-level faults for a call, in the order in which they run.
+func (cs *controls) forCall(call *fakekafka.Call, wanted selection) (functions []*control, faults []*activeFault) {
+	key := int16(call.API)
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	for _, k := range []int16{key, anyKey} {
 		for _, ctl := range cs.list {
-			if ctl.key == k {
+			if ctl.key == k && wanted(&ctl.newcomer, call) {
 				functions = append(functions, ctl)
 			}
 		}
 	}
 	for _, f := range cs.topLevel {
-		if f.selectsKey(kmsg.Key(key)) {
+		if f.selectsKey(kmsg.Key(key)) && wanted(&f.newcomer, call) {
 			faults = append(faults, f)
 		}
 	}
@@ -232,11 +239,11 @@ func (cs *controls) forKey(key int16) (functions []*control, faults []*activeFau
 
 // runControls decides the request's outcome on another goroutine. As in kfake, Close then does not
 // wait for a control function, and a panic in one ends the test binary.
-func (c *Cluster) runControls(call *fakekafka.Call) {
+func (c *Cluster) runControls(call *fakekafka.Call, wanted selection) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		if out, handled := c.decide(call); handled {
+		if out, handled := c.decide(call, wanted); handled {
 			c.controls.mu.Lock()
 			defer c.controls.mu.Unlock()
 			c.controls.outcomes[call.ID] = out
@@ -248,11 +255,11 @@ func (c *Cluster) runControls(call *fakekafka.Call) {
 	}
 }
 
-func (c *Cluster) decide(call *fakekafka.Call) (out outcome, handled bool) {
-	if out, handled = c.callFunctions(call); handled {
+func (c *Cluster) decide(call *fakekafka.Call, wanted selection) (out outcome, handled bool) {
+	if out, handled := c.callFunctions(call, wanted); handled {
 		return out, true
 	}
-	_, faults := c.controls.forKey(int16(call.API))
+	_, faults := c.controls.forCall(call, wanted)
 	for _, f := range faults {
 		if resp := f.topLevelResponse(call); resp != nil {
 			return outcome{resp: resp}, true
@@ -261,16 +268,16 @@ func (c *Cluster) decide(call *fakekafka.Call) (out outcome, handled bool) {
 	return outcome{}, false
 }
 
-func (c *Cluster) callFunctions(call *fakekafka.Call) (out outcome, handled bool) {
+func (c *Cluster) callFunctions(call *fakekafka.Call, wanted selection) (out outcome, handled bool) {
 	defer c.controls.track(call)()
 	run := &controlRun{node: int32(call.Broker), control: &control{}}
 	if !c.resume(run) {
 		return out, false
 	}
 	defer c.suspend(run)
-	functions, _ := c.controls.forKey(int16(call.API))
+	functions, _ := c.controls.forCall(call, wanted)
 	for _, ctl := range functions {
-		if c.isClosed() || !c.controls.enter(run, ctl) {
+		if c.isClosed() || !c.controls.enter(run, ctl, call) {
 			continue
 		}
 		resp, err, handled := ctl.fn(call.Request)
@@ -283,10 +290,11 @@ func (c *Cluster) callFunctions(call *fakekafka.Call) (out outcome, handled bool
 }
 
 // enter returns false if the function was removed while an earlier one slept.
-func (cs *controls) enter(run *controlRun, ctl *control) bool {
+func (cs *controls) enter(run *controlRun, ctl *control, call *fakekafka.Call) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	run.control = ctl
+	ctl.meet(call)
 	return slices.Contains(cs.list, ctl)
 }
 

@@ -13,7 +13,7 @@ import (
 
 // Fault describes requests to fail. A request must match every selector that is set, and only the
 // selected topics, partitions or groups fail. Faults apply after control functions, in the order of
-// their installation.
+// their installation. A fetch that is already waiting meets them when its wait ends.
 //
 // A failed request has no effect, with two exceptions: NOT_ENOUGH_REPLICAS_AFTER_APPEND for Produce,
 // and REQUEST_TIMED_OUT for a write that Kafka may complete after the timeout.
@@ -73,6 +73,7 @@ func (c *Cluster) Fault(faults ...Fault) *FaultHandle {
 			continue
 		}
 		c.controls.mu.Lock()
+		f.newcomer = arrive()
 		c.controls.topLevel = append(c.controls.topLevel, f)
 		c.controls.mu.Unlock()
 	}
@@ -123,6 +124,8 @@ type activeFault struct {
 	h     *FaultHandle
 	code  fakekafka.ErrorCode
 	topic string // Topic, or the name of TopicID
+
+	newcomer newcomer // of a TopLevel fault; guarded by controls.mu
 
 	// These are guarded by h.mu.
 	left   int       // requests to admit; negative for no limit

@@ -408,6 +408,9 @@ func (f *fetchOp) incrementalResponse(req *kmsg.FetchRequest) (protocol.Response
 		case f.overtaken:
 			return f.sessionError(wire.InvalidFetchSessionEpoch, o.s.ID()), nil
 		}
+		if f.r.ResourceError != nil { // it may have been set during the wait
+			o.s.TouchAll()
+		}
 		f.takeDue()
 		f.readAll()
 	}

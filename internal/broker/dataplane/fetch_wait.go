@@ -52,7 +52,7 @@ func (f *fetchOp) wait() error {
 	f.wake.End(f.r)
 	if err == nil && !f.overtaken {
 		f.unlock()
-		f.r.EndWait()
+		err = f.r.EndWait()
 		f.lock()
 	}
 	if f.overtaken {

@@ -37,7 +37,7 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 		// A test may end the delays as soon as a rule has counted this request.
 		delays: concurrent.Load(&in.delays.current).ctx,
 	}
-	w.fn = func(r *transport.Request) (protocol.Response, error) { return in.serve(r, w.outcome, fn) }
+	w.fn = func(r *transport.Request) (protocol.Response, error) { return in.serve(r, w, fn) }
 	if err := w.applyEach(*list); err != nil {
 		return nil, err
 	}
@@ -88,6 +88,9 @@ func (w *ruleRun) applyEach(list []*Rule) error {
 
 // admit reports whether a rule applies to the request, and counts it unless it has a Handle hook.
 func (w *ruleRun) admit(rule *Rule) bool {
+	if rule.isOnlyForWokenFetches() && !w.outcome.hasWaited {
+		return false
+	}
 	if left := w.leftFor(rule); left == nil || !rule.selects(w.in, w.call, left) {
 		return false
 	}

@@ -35,6 +35,9 @@ type Call struct {
 
 var callIDs atomic.Uint64
 
+// LatestCallID returns the highest ID that a call has so far.
+func LatestCallID() uint64 { return callIDs.Load() }
+
 // Disconnect closes the call's connection. A request that has not been handled takes no effect.
 func (c *Call) Disconnect() { transport.Sever(c.Peer, "closed by the test (Disconnect)") }
 

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,6 +16,39 @@ import (
 type KfakeTraits struct {
 	// Earlier has the IDs of the calls that the rule meets although they arrived before it.
 	Earlier []uint64
+	// OnWake makes the rule meet every fetch at the end of a wait, and no other request. Its When must not
+	// block.
+	OnWake bool
+}
+
+func (r *Rule) isOnlyForWokenFetches() bool { return r.Kfake != nil && r.Kfake.OnWake }
+
+// errEndedByRule ends the handler of a fetch whose response a rule has replaced.
+var errEndedByRule = errors.New("a rule has ended the fetch")
+
+// applyToWokenFetch applies the rules that a fetch has yet to meet at the end of a wait.
+func (w *ruleRun) applyToWokenFetch() error {
+	w.outcome.hasWaited = true
+	failing := len(w.partial)
+	var onWake []*Rule
+	for _, rule := range w.in.rules.all() {
+		if rule.isOnlyForWokenFetches() {
+			onWake = append(onWake, rule)
+		}
+	}
+	if err := w.applyEach(onWake); err != nil {
+		return err
+	}
+	if err := w.applyEach(w.addedRules()); err != nil { // a control function may just have added some
+		return err
+	}
+	if w.swallowed || !w.serving {
+		return errEndedByRule
+	}
+	if len(w.partial) > failing {
+		w.r.ResourceError = w.in.codesOf(w.r.Body, w.partial)
+	}
+	return nil
 }
 
 // addedRules returns the rules of package kfake that the request has not met yet.

@@ -66,6 +66,7 @@ type outcome struct {
 	entries   []protocol.Resource
 	inSession int          // see Injector.entriesOf
 	listedIn  kmsg.Request // the request that entries is valid for; an Edit rule can replace it
+	hasWaited bool         // the request is a fetch whose wait has ended
 }
 
 // claimOf returns a rule's claim, or nil if the rule only observes, edits, holds or delays.

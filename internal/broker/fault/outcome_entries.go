@@ -45,7 +45,7 @@ func (o *outcome) selects(c *claim, entry int) bool {
 
 func (o *outcome) listEntries() []protocol.Resource {
 	if o.listedIn != o.r.Body {
-		o.entries, o.inSession = o.in.entriesOf(o.r)
+		o.entries, o.inSession = o.in.entriesOf(o.r, o.hasWaited)
 		o.listedIn = o.r.Body
 	}
 	return o.entries
@@ -53,7 +53,7 @@ func (o *outcome) listEntries() []protocol.Resource {
 
 // entriesOf returns the entries that can have their own result in the response to a request. The first
 // inSession of them are those of its session, which the request may list too.
-func (in *Injector) entriesOf(r *transport.Request) (entries []protocol.Resource, inSession int) {
+func (in *Injector) entriesOf(r *transport.Request, hasWaited bool) (entries []protocol.Resource, inSession int) {
 	if incremental(r.Body) {
 		var isValid bool
 		switch req := r.Body.(type) {
@@ -62,7 +62,8 @@ func (in *Injector) entriesOf(r *transport.Request) (entries []protocol.Resource
 		case *kmsg.ShareFetchRequest:
 			entries, isValid = in.Shares.SessionPartitions(r.NodeID, req)
 		}
-		if !isValid { // the response has only the session's error
+		// A fetch that has waited was valid, and has advanced the session's epoch itself.
+		if !isValid && !hasWaited { // the response has only the session's error
 			return nil, 0
 		}
 	}

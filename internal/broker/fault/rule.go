@@ -196,7 +196,7 @@ func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
 
 // callWhen calls a rule's When function. A panic in it fails the test and not the broker.
 func (in *Injector) callWhen(r *Rule, call *Call) (yes bool) {
-	if r.Internal { // a hold's condition is not user code
+	if r.Internal || r.isOnlyForWokenFetches() { // these conditions are not user code
 		return r.When(call)
 	}
 	call = call.named()

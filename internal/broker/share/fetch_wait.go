@@ -22,10 +22,7 @@ func (f *fetch) maxWait() time.Duration {
 func (f *fetch) poll() error {
 	s, deadline := f.s, time.Now().Add(f.maxWait())
 	if f.r.ResourceError != nil || f.r.Access != nil && f.r.Access.Changed {
-		for _, t := range s.sortedTargets() {
-			t.Changed()
-		}
-		s.unvisited = true
+		f.queueAll()
 	}
 	defer f.requeue()
 	if f.req.MinBytes > 1 {
@@ -36,6 +33,14 @@ func (f *fetch) poll() error {
 	err := f.repeat(deadline, f.acquire, func() bool { return f.acquired() || f.req.MinBytes < 1 })
 	s.empties.Observe(f.acquired())
 	return err
+}
+
+// queueAll makes the request visit every target, because an error can also affect the idle ones.
+func (f *fetch) queueAll() {
+	for _, t := range f.s.sortedTargets() {
+		t.Changed()
+	}
+	f.s.unvisited = true
 }
 
 // requeue gives the partitions of this response their next turn after all others.
@@ -93,6 +98,9 @@ func (f *fetch) repeat(deadline time.Time, visit visitor, done func() bool) erro
 			s.queue.signal() // the signal may have been for the newer request
 			return nil
 		}
+		if f.r.ResourceError != nil { // it may have been set during the wait
+			f.queueAll()
+		}
 	}
 }
 
@@ -117,6 +125,10 @@ func (f *fetch) wait(deadline time.Time) error {
 			return eventloop.ErrClosed
 		case <-timer.C:
 		case <-f.s.queue.wake.C:
+		}
+		f.s.queue.wake.End(f.r)
+		if err := f.r.Woke(); err != nil {
+			return err
 		}
 		// Records must not use up a delivery on a connection that has just ended.
 		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && isGone(conn) {

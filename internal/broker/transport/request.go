@@ -42,14 +42,30 @@ type Request struct {
 	Wait WaitObserver
 }
 
-// A WaitObserver may set ResponseLost. It may run a user's code, so its caller holds no lock.
-type WaitObserver interface{ Ended() }
+// A WaitObserver may run a user's code, so its caller holds no lock.
+type WaitObserver interface {
+	// Woke is called after each wait. It may set ResourceError. If it returns an error, the handler
+	// must return that error without reading records.
+	Woke() error
+	// Ended is called once the request will not wait again. It may set ResponseLost.
+	Ended()
+}
 
-// EndWait notifies r.Wait.
-func (r *Request) EndWait() {
-	if r.Wait != nil {
+// Woke notifies r.Wait of the end of a wait that another may follow.
+func (r *Request) Woke() error {
+	if r.Wait == nil {
+		return nil
+	}
+	return r.Wait.Woke()
+}
+
+// EndWait notifies r.Wait of the end of the request's last wait.
+func (r *Request) EndWait() error {
+	err := r.Woke()
+	if err == nil && r.Wait != nil {
 		r.Wait.Ended()
 	}
+	return err
 }
 
 // Traits returns the traits of the request's client.
