@@ -3,6 +3,7 @@ package kfake_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +17,18 @@ func TestFakekafkaIsTheSameCluster(t *testing.T) {
 		r.produceToBoth()
 		r.Fakekafka().Topic("t").AwaitRecords(t, fakekafka.AnyOrder(fakekafka.KV("k", "v").On(0), fakekafka.KV("k", "v").On(1)))
 	})
+}
+
+// kfake's AddNode elects new leaders. Released tests may rely on the promise that ours does not.
+func TestAddedNodeLeadsOnlyAfterAShuffle(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		node, _, err := r.AddNode(-1, 9093)
+		must(t, err)
+		leads := func(p *kfake.PartitionInfo) bool { return p.Leader == node }
+		equal(t, slices.ContainsFunc(r.PartitionInfos("many"), leads), false)
+		r.ShufflePartitionLeaders()
+		equal(t, slices.ContainsFunc(r.PartitionInfos("many"), leads), true)
+	}, kfake.SeedTopics(64, "many"))
 }
 
 func TestUnsupportedAndInvalidOptions(t *testing.T) {

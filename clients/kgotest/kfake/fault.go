@@ -15,6 +15,8 @@ import (
 // selected topics, partitions or groups fail. Faults apply after control functions, in the order of
 // their installation. A fetch that is already waiting meets them when its wait ends.
 //
+// Some errors fail the whole request, as they do in Kafka. An example is the error of a fetch session.
+//
 // A failed request has no effect, with two exceptions: NOT_ENOUGH_REPLICAS_AFTER_APPEND for Produce,
 // and REQUEST_TIMED_OUT for a write that Kafka may complete after the timeout.
 type Fault struct {
@@ -25,7 +27,7 @@ type Fault struct {
 	TopicID    [16]byte // selects only requests that carry the ID
 	Partitions []int32
 	Group      string
-	TxnID      string // fails the whole request, even if that names other transactional IDs too
+	TxnID      string // fails the whole request, also a Produce or one that names other transactional IDs
 	// TopLevel sets the ErrorCode of the response itself. It selects the APIs that have that field,
 	// and ignores all selectors but Keys, Nodes and When.
 	TopLevel bool

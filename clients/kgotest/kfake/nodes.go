@@ -9,6 +9,7 @@ import (
 
 // AddNode starts another broker and returns its node ID and port. A negative nodeID takes the one
 // after the highest, and a port below 1 takes a free one. No partition moves to the broker.
+// kfake also elects new leaders. For that, call [Cluster.ShufflePartitionLeaders] afterwards.
 func (c *Cluster) AddNode(nodeID int32, port int) (int32, int, error) {
 	defer c.lockMembership()()
 	id := int(nodeID)
