@@ -1,11 +1,17 @@
 package kfake_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/clients/kgotest/kfake"
@@ -29,6 +35,25 @@ func TestAddedNodeLeadsOnlyAfterAShuffle(t *testing.T) {
 		r.ShufflePartitionLeaders()
 		equal(t, slices.ContainsFunc(r.PartitionInfos("many"), leads), true)
 	}, kfake.SeedTopics(64, "many"))
+}
+
+// A waiting fetch has already applied its acknowledgements, so it must not use up their fault.
+func TestFaultOfAnAcknowledgementSkipsAWaitingFetch(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		r.SetGroupConfigs("g", map[string]string{"share.auto.offset.reset": "earliest"})
+		acknowledged := make(chan error, 1)
+		cl := r.client(kgo.ShareGroup("g"), kgo.ConsumeTopics("t"),
+			kgo.ShareAckCallback(func(_ *kgo.Client, results kgo.ShareAckResults) { acknowledged <- results[0].Err }))
+		ctx, cancel := context.WithTimeout(t.Context(), 7200*time.Millisecond)
+		defer cancel()
+		equal(t, cl.PollFetches(ctx).NumRecords(), 0)
+
+		h := r.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ShareFetch, kmsg.ShareAcknowledge}, Topic: "t", Err: kerr.InvalidRecordState})
+		r.produce(produceRequest("t", "k", time.Now(), 0))
+		cl.PollFetches(t.Context()).Records()[0].Ack(kgo.AckAccept)
+		fails(t, <-acknowledged, kerr.InvalidRecordState)
+		equal(t, h.Hits(), 1)
+	})
 }
 
 func TestUnsupportedAndInvalidOptions(t *testing.T) {

@@ -39,7 +39,8 @@ func (w *ruleRun) applyToWokenFetch() error {
 	if err := w.applyEach(onWake); err != nil {
 		return err
 	}
-	if err := w.applyEach(w.addedRules()); err != nil { // a control function may just have added some
+	added := w.addedRules() // a control function may just have added some
+	if err := w.applyEach(slices.DeleteFunc(added, w.failsOnlyAcknowledgements)); err != nil {
 		return err
 	}
 	if w.swallowed || !w.serving {
@@ -49,6 +50,12 @@ func (w *ruleRun) applyToWokenFetch() error {
 		w.r.ResourceError = w.in.codesOf(w.r.Body, w.partial)
 	}
 	return nil
+}
+
+// failsOnlyAcknowledgements reports whether a rule comes too late for a fetch that has waited, because
+// the broker applies acknowledgements before the wait.
+func (w *ruleRun) failsOnlyAcknowledgements(rule *Rule) bool {
+	return w.r.Key == wire.ShareFetch && rule.Action.Fail != nil && *rule.Action.Fail == wire.InvalidRecordState
 }
 
 // addedRules returns the rules of package kfake that the request has not met yet.
