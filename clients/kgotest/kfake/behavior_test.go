@@ -874,6 +874,17 @@ func TestRetentionAndCompactionRunOnlyOnRequest(t *testing.T) {
 	})
 }
 
+func TestRetentionKeepsNewRecordsAfterALeaderChange(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		const month = 30 * 24 * time.Hour
+		r.produce(produceRequest("t", "expired", time.Now().Add(-month), 0))
+		r.produce(produceRequest("t", "new", time.Now(), 0))
+		r.ShufflePartitionLeaders()
+		r.ApplyRetention()
+		equal(t, r.PartitionInfo("t", 0).LogStartOffset, 1)
+	})
+}
+
 func TestRetentionBySizeDeletesWholeBatches(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		batch := recordBatch("k", time.Now())

@@ -373,7 +373,7 @@ func (st *Store) OffsetAt(name string, index int32, t time.Time) (int64, error) 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	timestamp := max(0, t.UnixMilli()) // negative values have special meanings
-	res := p.log.ListOffsets(timestamp, partitionlog.ListOptions{Codecs: scratch})
+	res := p.log.ListOffsets(timestamp, partitionlog.ListOptions{CurrentLeaderEpoch: -1, Codecs: scratch})
 	if res.Offset < 0 {
 		return p.log.End(), nil
 	}
