@@ -51,8 +51,9 @@ type Scenario struct {
 	OutageLimit time.Duration
 
 	// CoreOnly ends the search after its core: the faults that most often lose data, at the first
-	// occurrence of each side effect and commit. A shortened fault that the application outlasts is
-	// repeated at its full length.
+	// occurrence of each side effect and commit. If a side effect occurs before the input is fetched,
+	// the core also has its first occurrence after that. A shortened fault that the application outlasts
+	// is repeated at its full length.
 	CoreOnly bool
 	// MaxRuns stops the search after this many runs. The default is no limit. Runs that shrink and
 	// confirm a failure may exceed it.

@@ -19,7 +19,7 @@ import (
 const lateInputDiffers = "input that arrives after a fault, because late input changes the result without any fault"
 
 // addConditions queues the trials. Each adds its variants of the core's schedules when it has passed.
-func (s *search) addConditions(q *queue, core []schedule.Schedule) {
+func (s *search) addConditions(q *queue, singles plan.Singles) {
 	add := func(schedules []schedule.Schedule, checkpoint time.Duration) {
 		for _, faults := range schedules {
 			if s.claim(faults) {
@@ -28,7 +28,7 @@ func (s *search) addConditions(q *queue, core []schedule.Schedule) {
 		}
 	}
 	addLate := func(checkpoint time.Duration) {
-		late := plan.WithLateInput(core)
+		late := singles.WithLateInput()
 		if s.StartLate == nil || len(late) == 0 {
 			return
 		}
@@ -39,7 +39,7 @@ func (s *search) addConditions(q *queue, core []schedule.Schedule) {
 		}
 		q.add(s.lateInputTrial(func() { add(late, checkpoint) }))
 	}
-	delayed := plan.AtCheckpoint(core)
+	delayed := singles.AtCheckpoint()
 	if len(delayed) == 0 || !s.judge.KeepsOwnPosition() {
 		addLate(0)
 		return

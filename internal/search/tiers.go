@@ -21,11 +21,9 @@ type successors struct {
 
 // tryTiers runs the plan in order, as far as the budget allows.
 func (s *search) tryTiers(singles plan.Singles) {
-	core, frozen := s.tryCore(singles.Core, singles.Optional)
+	core, frozen := s.tryCore(singles)
 	s.report.Inconclusive = s.inconclusive()
-	// The core may have moved a failure to a later occurrence.
-	repeats := slices.DeleteFunc(slices.Clone(singles.Repeats), func(faults schedule.Schedule) bool { return s.tried[hash(faults)] != 0 })
-	later := slices.Concat(s.trySingles(report.Repeats, repeats), s.trySingles(report.Setup, singles.Setup))
+	later := slices.Concat(s.trySingles(report.Repeats, s.untried(singles.Repeats)), s.trySingles(report.Setup, singles.Setup))
 	if all := slices.Concat(core, later); s.MaxFaults > 1 {
 		var q queue
 		for _, next := range later {
@@ -40,72 +38,98 @@ func (s *search) tryTiers(singles plan.Singles) {
 	s.tryFrozen(frozen)
 }
 
+// untried omits the schedules that the core has added itself, by moving a failure to a later occurrence.
+func (s *search) untried(schedules []schedule.Schedule) []schedule.Schedule {
+	return slices.DeleteFunc(slices.Clone(schedules), func(faults schedule.Schedule) bool { return s.tried[hash(faults)] != 0 })
+}
+
 // tryCore runs the core, with the urgent follow-ups and the full length of each fault that
 // reached its limit. It returns the outages that it left short because their bubble froze.
-func (s *search) tryCore(singles, optional []schedule.Schedule) (all []successors, frozen []schedule.Schedule) {
-	var q queue
+func (s *search) tryCore(singles plan.Singles) (all []successors, frozen []schedule.Schedule) {
 	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
 	// run beside them.
-	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
-	var moved []*successors
-	var followUp func(result)
-	followUp = func(res result) {
-		urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
-		for _, faults := range urgent {
-			if len(faults) > s.MaxFaults || !s.claim(faults) {
-				continue
-			}
-			j := job{tier: report.Core, faults: faults}
-			if faults[0].Step != res.Fired[0].Step { // it takes the place of a repeat
-				moved = append(moved, new(successors))
-				j = s.single(report.Core, faults, moved[len(moved)-1])
-			}
-			j.full, j.slow = res.effort.Full, beside
-			j.then(followUp)
-			q.add(j)
-		}
+	c := coreJobs{search: s, beside: s.Parallel > 1 && !s.bubble && s.MaxRuns == 0}
+	c.addSingles(singles.Core, false)
+	if !c.beside || s.ownTime { // the follow-ups of the jobs in progress get the budget first
+		s.dispatch(&c.queue)
 	}
+	c.addSingles(s.untried(singles.AfterInput), true)
+	for _, faults := range singles.Optional {
+		c.queue.add(job{tier: report.Core, faults: faults, optional: true})
+	}
+	s.addConditions(&c.queue, singles)
+	s.dispatch(&c.queue)
+	for _, next := range slices.Concat(c.planned, c.moved) {
+		all = append(all, *next)
+	}
+	return all, c.frozen
+}
+
+// coreJobs is the state of one call of tryCore.
+type coreJobs struct {
+	search *search
+	queue  queue
+	beside bool // slow jobs start first
+
+	planned []*successors // of the single faults in the plan
+	moved   []*successors // of the follow-ups that take the place of a repeat
+	frozen  []schedule.Schedule
+}
+
+// addSingles queues single faults. If they are optional, so are the jobs that they lead to.
+func (c *coreJobs) addSingles(singles []schedule.Schedule, optional bool) {
+	s := c.search
 	short, full := s.timing.Limits(plan.Effort{}, &s.baseline), s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
+	followUp := func(res result) { c.followUp(res, optional) }
 	long := func(faults schedule.Schedule) job {
-		return job{tier: report.Long, faults: faults, full: true, slow: true, passed: followUp}
+		return job{tier: report.Long, faults: faults, full: true, slow: true, optional: optional, passed: followUp}
 	}
 	// Most applications react to a permanent error at once.
-	waits := func(k schedule.Kind) bool { return beside && k != schedule.PermanentError }
+	waits := func(k schedule.Kind) bool { return c.beside && k != schedule.PermanentError }
 	started := make([]bool, len(singles))
 	for i, faults := range singles {
 		if k := faults[0].Kind; waits(k) && short.Of(k) < full.Of(k) {
 			started[i] = true
-			q.add(long(faults))
+			c.queue.add(long(faults))
 		}
 	}
-	all = make([]successors, len(singles))
 	for i, faults := range singles {
-		j := s.single(report.Core, faults, &all[i])
-		j.slow = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second
+		next := new(successors)
+		c.planned = append(c.planned, next)
+		j := s.single(report.Core, faults, next)
+		j.slow, j.optional = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second, optional
 		j.then(func(res result) {
 			followUp(res)
 			switch {
 			case started[i] || !s.wasShortened(res):
 			case s.bubble:
-				frozen = append(frozen, faults)
+				c.frozen = append(c.frozen, faults)
 			default:
-				q.add(long(faults))
+				c.queue.add(long(faults))
 			}
 		})
-		q.add(j)
+		c.queue.add(j)
 	}
-	if !beside || s.ownTime { // the follow-ups of the jobs in progress get the budget first
-		s.dispatch(&q)
+}
+
+// followUp queues the urgent follow-ups of a run that has passed.
+func (c *coreJobs) followUp(res result, optional bool) {
+	s := c.search
+	urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
+	for _, faults := range urgent {
+		if len(faults) > s.MaxFaults || !s.claim(faults) {
+			continue
+		}
+		j := job{tier: report.Core, faults: faults}
+		if faults[0].Step != res.Fired[0].Step { // it takes the place of a repeat
+			next := new(successors)
+			c.moved = append(c.moved, next)
+			j = s.single(report.Core, faults, next)
+		}
+		j.full, j.slow, j.optional = res.effort.Full, c.beside, optional
+		j.then(func(res result) { c.followUp(res, optional) })
+		c.queue.add(j)
 	}
-	for _, faults := range optional {
-		q.add(job{tier: report.Core, faults: faults, optional: true})
-	}
-	s.addConditions(&q, slices.Concat(singles, optional))
-	s.dispatch(&q)
-	for _, next := range moved {
-		all = append(all, *next)
-	}
-	return all, frozen
 }
 
 // single returns the job for a single fault, which fills next.

@@ -1,17 +1,23 @@
 package plan
 
 import (
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
+// wholeCore returns the schedules of the core, with the optional ones.
+func (s Singles) wholeCore() []schedule.Schedule {
+	return slices.Concat(s.Core, s.AfterInput, s.Optional)
+}
+
 // AtCheckpoint returns the schedules of the core in which a restart could come before the
 // application saves its position, and so hide a loss.
-func AtCheckpoint(core []schedule.Schedule) (all []schedule.Schedule) {
+func (s Singles) AtCheckpoint() (all []schedule.Schedule) {
 	stalled := map[schedule.Step]bool{}
-	for _, faults := range core {
+	for _, faults := range s.wholeCore() {
 		f := faults[0]
 		stalled[f.Step] = stalled[f.Step] || f.Kind == schedule.Stall
 		// A delayed crash also stalls its step, so the scenario must accept both.
@@ -24,13 +30,14 @@ func AtCheckpoint(core []schedule.Schedule) (all []schedule.Schedule) {
 
 // WithLateInput returns the schedules of the core in which the commit of a later batch could pass
 // over the failed or stalled one.
-func WithLateInput(core []schedule.Schedule) (all []schedule.Schedule) {
+func (s Singles) WithLateInput() (all []schedule.Schedule) {
 	stalled := false
-	for _, faults := range core {
+	for _, faults := range s.wholeCore() {
 		f := faults[0]
 		failsCall := f.Kind == schedule.HTTPError || (f.Kind == schedule.DropConnection && f.Step.API == fakekafka.External)
 		failsOnce := failsCall || f.Kind.RejectsOnce() || f.Kind == schedule.UnreadablePartition
-		if f.Step.Occurrence == 1 && (failsOnce || (f.Kind == schedule.Stall && !stalled)) {
+		isFirst := f.Step.Occurrence == 1 || slices.ContainsFunc(s.afterInput, func(v schedule.Visit) bool { return v.Step == f.Step })
+		if isFirst && (failsOnce || (f.Kind == schedule.Stall && !stalled)) {
 			all, stalled = append(all, faults.With(schedule.LateInput)), stalled || f.Kind == schedule.Stall
 		}
 	}

@@ -15,10 +15,15 @@ type Singles struct {
 	Core, Repeats, Setup []schedule.Schedule
 	// Optional has the schedules of the core that come after those in Core. A search is conclusive
 	// without them, so a budget that was chosen for Core stays sufficient.
-	Optional   []schedule.Schedule
+	Optional []schedule.Schedule
+	// AfterInput has the faults of the core at the effects that firstAfterInput returns. They are
+	// optional too, but get follow-ups as those in Core do.
+	AfterInput []schedule.Schedule
 	Equivalent int
 	Applicable map[schedule.Kind]bool
 	Obstacles  []string // where and why TakePartitions is not planned; may have duplicates
+
+	afterInput []schedule.Visit // see firstAfterInput
 }
 
 // class is a row of the core: the first of its kinds that is allowed, at each step with its role.
@@ -67,6 +72,7 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	}
 	p.writes, p.reads = firstOccurrences(visits)
 	p.writes, p.extraExchanges = c.aimAtInput(p.writes, visits)
+	p.tiers.afterInput = firstAfterInput(visits)
 	p.partial = c.partialWrites(visits)
 	p.firstPartial, _ = firstOccurrences(p.partial)
 
@@ -74,6 +80,7 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	p.planOvertaking()
 	p.planCore()
 	p.planRestartsAfterGaps()
+	p.addClasses(&p.tiers.AfterInput, p.tiers.afterInput)
 	p.planOptional()
 	p.planRemaining()
 	p.orderRemaining()
@@ -111,12 +118,16 @@ func (p *planner) add(tier *[]schedule.Schedule, k schedule.Kind, v schedule.Vis
 	}
 }
 
-// addToCore adds the first allowed kind at each visit that has one of the roles.
 func (p *planner) addToCore(at schedule.Role, visits []schedule.Visit, kinds ...schedule.Kind) {
+	p.addFirstAllowed(&p.tiers.Core, at, visits, kinds)
+}
+
+// addFirstAllowed adds the first allowed kind at each visit that has one of the roles.
+func (p *planner) addFirstAllowed(tier *[]schedule.Schedule, at schedule.Role, visits []schedule.Visit, kinds []schedule.Kind) {
 	for _, v := range visits {
 		i := slices.IndexFunc(kinds, func(k schedule.Kind) bool { return p.allows(k, v) })
 		if i >= 0 && schedule.RoleOf(v.API)&at != 0 {
-			p.add(&p.tiers.Core, kinds[i], v)
+			p.add(tier, kinds[i], v)
 		}
 	}
 }
@@ -142,8 +153,8 @@ func (p *planner) planCore() {
 	if p.OrderedProduces {
 		p.addToCore(schedule.Produces, early, schedule.Stall)
 	}
-	p.addClasses(p.writes)
-	p.addClasses(p.reads)
+	p.addClasses(&p.tiers.Core, p.writes)
+	p.addClasses(&p.tiers.Core, p.reads)
 	p.addToCore(schedule.Produces, p.firstPartial, schedule.RejectedPartition)
 	if p.Bubble {
 		p.addToCore(schedule.Effects, early, schedule.Stall)
@@ -158,10 +169,10 @@ func (p *planner) planCore() {
 	p.addToCore(schedule.AnyRole, p.firstInFlight(p.visits), schedule.TakePartitions)
 }
 
-func (p *planner) addClasses(visits []schedule.Visit) {
+func (p *planner) addClasses(tier *[]schedule.Schedule, visits []schedule.Visit) {
 	for _, cl := range classes {
 		if p.Bubble || !cl.inBubble {
-			p.addToCore(cl.at, visits, cl.kinds...)
+			p.addFirstAllowed(tier, cl.at, visits, cl.kinds)
 		}
 	}
 }
@@ -182,7 +193,7 @@ func (p *planner) planRestartsAfterGaps() {
 }
 
 func (p *planner) planOptional() {
-	for _, v := range slices.Concat(p.writes, p.reads) {
+	for _, v := range slices.Concat(p.writes, p.reads, p.tiers.afterInput) {
 		if p.allows(schedule.HTTPError, v) || (v.HTTP && p.Command && p.hasDefaults()) {
 			p.add(&p.tiers.Optional, schedule.HTTPError, v)
 		}
@@ -270,6 +281,27 @@ func firstOccurrences(visits []schedule.Visit) (writes, reads []schedule.Visit) 
 		}
 	}
 	return writes, reads
+}
+
+// firstAfterInput returns the first visit of an effect after its process has received records, if the
+// process also had that effect before. The earlier one, such as the COMMIT of a migration, handles no
+// record. It leaves unnamed exchanges to aimAtInput.
+func firstAfterInput(visits []schedule.Visit) (found []schedule.Visit) {
+	hasInput, onlyAtStartup := map[string]bool{}, map[schedule.Step]bool{}
+	for _, v := range visits {
+		server, _ := parseExchange(v)
+		switch {
+		case schedule.IsFetch(v.API):
+			hasInput[v.Process] = true
+		case !schedule.IsEffect(v.API) || server != "":
+		case !hasInput[v.Process]:
+			onlyAtStartup[v.Name()] = true
+		case onlyAtStartup[v.Name()]:
+			delete(onlyAtStartup, v.Name())
+			found = append(found, v)
+		}
+	}
+	return found
 }
 
 // partialWrites returns a visit for each topic of each Produce that RejectedPartition may hit.

@@ -1,0 +1,48 @@
+//go:build long
+
+package search
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// migratingRelay makes the step "commit" at its start, and then for each record. onError returns the
+// worker's error if that step fails for a record.
+func migratingRelay(onError func(error) error) explore.Scenario {
+	consume := batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		for _, r := range records {
+			if err := onError(p.Step("commit", func() error { return forward(p, cl, r) })); err != nil {
+				return err
+			}
+		}
+		return cl.CommitRecords(ctx, records...)
+	}, kgo.DisableAutoCommit())
+	s := relay(func(ctx context.Context, p *fakekafka.Process) error {
+		if err := p.Step("commit", func() error { return nil }); err != nil {
+			return err
+		}
+		return consume(ctx, p)
+	}, fakekafka.InMemoryNetwork())
+	s.Faults = []explore.Kind{explore.DropConnection}
+	s.Filter = func(f explore.Fault) bool { return f.Step.API == fakekafka.External }
+	return s
+}
+
+func TestCoreReachesTheCallThatFollowsTheStartup(t *testing.T) {
+	t.Parallel()
+	r := explore.Search(t, migratingRelay(func(error) error { return nil }))
+	require.Len(t, r.Failures, 1, r)
+	require.Equal(t, "drop-connection:worker/External/commit#2", r.Failures[0].Schedule.String())
+	require.Equal(t, 1, r.Passed, "the call at the start is searched too")
+
+	r = explore.Search(t, migratingRelay(func(err error) error { return err }))
+	require.Empty(t, r.Failures, r)
+	require.Equal(t, 2, r.Passed, r)
+}
