@@ -133,6 +133,7 @@ func (s *search) explore() (*report.Report, error) {
 		s.resetTally()
 		s.tryTiers(singles)
 	}
+	s.noteUnrejected()
 	return s.finish()
 }
 

@@ -18,6 +18,20 @@ func (s *search) noteUncovered(text string) {
 	}
 }
 
+// noteUnrejected names the topics for which no run shows that the application ignores the error of a
+// write. Some clients retry every other error until it ends.
+func (s *search) noteUnrejected() {
+	topics := s.planner.Unrejected(s.visits)
+	if len(topics) == 0 {
+		return
+	}
+	for i, topic := range topics {
+		topics[i] = textfmt.Printable(topic)
+	}
+	s.noteUncovered(fmt.Sprintf("rejected writes to %s, so an ignored error of a write may pass; give each topic a promise, or add %s to %s",
+		textfmt.JoinFirst(topics, 6), schedule.RejectedWrite, s.setting("Scenario.Faults")))
+}
+
 // excuseParking removes the failure of a run whose worker may have parked a record after a 503.
 func (s *search) excuseParking(res *result) {
 	if res.Failure == nil || res.Ending != inject.Finished {

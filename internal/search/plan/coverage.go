@@ -9,6 +9,30 @@ import (
 
 // This file finds out from the steps of a run what it could not show.
 
+// Unrejected returns the sorted topics whose writes the search would reject if they had a promise, and
+// never rejects.
+func (c *Options) Unrejected(visits []schedule.Visit) (topics []string) {
+	isRejected := map[string]bool{}
+	for _, v := range visits {
+		if v.API != fakekafka.Produce {
+			continue
+		}
+		for _, step := range append([]schedule.Step{v.Step}, v.Parts...) {
+			v.Step = step
+			promised := *c
+			promised.Promised = []string{step.Resource}
+			if promised.allows(schedule.PermanentError, v) {
+				topics = append(topics, step.Resource)
+			}
+			for _, k := range []schedule.Kind{schedule.PermanentError, schedule.RejectedWrite, schedule.RejectedPartition} {
+				isRejected[step.Resource] = isRejected[step.Resource] || c.allows(k, v)
+			}
+		}
+	}
+	slices.Sort(topics)
+	return slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return isRejected[topic] })
+}
+
 // MayHaveParked returns a write that followed an HTTPError and that the run without faults did not
 // have. It returns "" if there is none, or if the scenario lists that kind.
 func (c *Options) MayHaveParked(fired schedule.Schedule, visits []schedule.Visit, clean []schedule.Visit) string {
