@@ -36,7 +36,11 @@ func (r *Run) readOutput(all bool) output {
 		if !promised && (!all || len(r.promises) == 0 || topic.Internal || name == schemas.Topic) {
 			continue
 		}
-		out.records[name] = promise.Decoded(core.Of(k).Registry(), k.Topic(name).ReadCommitted().Records())
+		decode := promise.Decoded
+		if slices.ContainsFunc(r.promises, func(p Promise) bool { return slices.Contains(p.deadLetters(), name) }) {
+			decode = promise.DecodedLetters
+		}
+		out.records[name] = decode(core.Of(k).Registry(), k.Topic(name).ReadCommitted().Records())
 		if !promised && !r.in.Used(fakekafka.Produce, name) && !slices.ContainsFunc(out.records[name], promise.IsShareLetter) {
 			out.inputs[name] = out.records[name]
 		}

@@ -7,32 +7,61 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // This file reads what a dead letter says about the record that it was made from.
 
-// maxPayloads bounds the parts of one envelope that are compared.
-const maxPayloads = 256
+// maxParts bounds the parts of one envelope that are compared.
+const maxParts = 256
 
 // Payloads returns the records that a dead letter with a JSON value may enclose: one for each
-// object, array and string in it, and for each string that is Base64. They have the letter's key.
+// object, array and string in it, and for the bytes that a string may stand for. It adds those that
+// DecodedLetters has found. They have the letter's key.
 func Payloads(letter fakekafka.Record) (all []fakekafka.Record) {
 	add := func(value []byte) { all = append(all, fakekafka.Record{Key: letter.Key, Value: value}) }
 	root, _ := parseJSON(letter.Value)
-	for queue := children(root); len(queue) > 0 && len(all) < maxPayloads; queue = queue[1:] {
+	parts := 0
+	for queue := children(root); len(queue) > 0 && parts < maxParts; queue = queue[1:] {
 		if text, ok := queue[0].(string); ok && text != "" {
+			parts++
 			add([]byte(text))
-			if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
-				add(decoded)
+			if data, ok := bytesOf(text); ok {
+				add(data)
 			}
 		} else if isContainer(queue[0]) {
+			parts++
 			add([]byte(formatJSON(queue[0])))
 			queue = append(queue, children(queue[0])...)
 		}
 	}
+	for _, h := range letter.Headers {
+		if h.Key == payloadHeader {
+			add(h.Value)
+		}
+	}
 	return all
+}
+
+var base64Forms = []*base64.Encoding{base64.StdEncoding, base64.URLEncoding, base64.RawStdEncoding, base64.RawURLEncoding}
+
+// bytesOf reads a string as Base64, or else as the JSON form of Avro's bytes, which has one character
+// for each byte. It reports false if neither gives other bytes than those of the string.
+func bytesOf(text string) (data []byte, ok bool) {
+	for _, form := range base64Forms {
+		if decoded, err := form.DecodeString(text); err == nil {
+			return decoded, true
+		}
+	}
+	for _, c := range text {
+		if c > unicode.MaxLatin1 {
+			return nil, false
+		}
+		data = append(data, byte(c))
+	}
+	return data, len(data) < len(text)
 }
 
 func children(v any) []any {

@@ -65,8 +65,8 @@ func content(r fakekafka.Record) string {
 
 func byContent(r fakekafka.Record) (string, error) {
 	value := ValueText(r.Value)
-	if n := len(r.Headers); n > 0 && r.Headers[n-1].Key == typeHeader && len(r.Headers[n-1].Value) > 0 {
-		value = string(r.Headers[n-1].Value) + " " + value
+	if name := typeOf(r); name != "" {
+		value = name + " " + value
 	}
 	if r.Key == nil {
 		return value, nil

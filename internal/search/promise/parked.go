@@ -20,6 +20,9 @@ type DeadLetters struct {
 	byField map[string]string // the content of an input record, by lineage.field
 	unique  map[string]bool   // the IDs that different records of the reference do not share
 	keys    map[string]string // the quoted key of each ID
+	// byUntyped has the IDs of the reference's decoded records by their content without its type, which
+	// the part of an envelope lacks. The ID is "" if records with different IDs have that content.
+	byUntyped map[string]string
 }
 
 // NewDeadLetters returns the matcher for a reference whose run had these inputs. The reference
@@ -31,7 +34,7 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 	}
 	d := &DeadLetters{
 		ref: ref, lineage: traceInputs(ref, all, fieldName(id)),
-		byField: map[string]string{}, unique: map[string]bool{}, keys: map[string]string{},
+		byField: map[string]string{}, unique: map[string]bool{}, keys: map[string]string{}, byUntyped: map[string]string{},
 	}
 	for _, r := range all {
 		d.inputs.Add(r)
@@ -48,6 +51,13 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 			first[id], d.unique[id], d.keys[id] = content(r), true, quote(r.Key)
 		} else if other != content(r) {
 			d.unique[id] = false
+		}
+		if typeOf(r) != "" {
+			untyped := content(fakekafka.Record{Key: r.Key, Value: r.Value})
+			if other, seen := d.byUntyped[untyped]; seen && other != id {
+				id = ""
+			}
+			d.byUntyped[untyped] = id
 		}
 	}
 	return d
@@ -103,7 +113,11 @@ func (d *DeadLetters) input(found [][]int) (origin, bool) {
 func (d *DeadLetters) output(candidates []fakekafka.Record) (origin, bool) {
 	found := map[string]origin{}
 	for i, r := range candidates {
-		if id, err := d.ref.identify(r); err == nil && d.unique[id] {
+		id, err := d.ref.identify(r)
+		if err == nil && !d.unique[id] {
+			id = d.byUntyped[content(r)]
+		}
+		if err == nil && d.unique[id] {
 			found[id] = origin{name: id, key: d.keys[id], outputs: []string{id}}
 		} else if values := columns(candidates[i : i+1])[d.lineage.field]; len(values) == 1 && d.byField[values[0]] != "" {
 			name := d.byField[values[0]]

@@ -188,3 +188,21 @@ func TestKeyDecidesBetweenTheInputsOfAnEnvelope(t *testing.T) {
 	require.Empty(t, p.Missing(in[:1]))
 	require.NotEmpty(t, p.Missing(in[1:]))
 }
+
+func TestEnvelopeMayUseAnyFormOfBase64(t *testing.T) {
+	in := []fk.Record{fk.V("\xfb\xff\xfe1"), fk.V("\xfb\xff\xfe2")}
+	for _, form := range []*base64.Encoding{base64.StdEncoding, base64.URLEncoding, base64.RawStdEncoding, base64.RawURLEncoding} {
+		letter := fk.V(fmt.Sprintf(`{"payload":%q}`, form.EncodeToString(in[1].Value)))
+		p := parked(reference(t, "", in...), "", in, nil, letter)
+		require.Empty(t, p.Missing(in[:1]), letter)
+		require.NotEmpty(t, p.Missing(in[1:]), letter)
+	}
+}
+
+func TestEnvelopeCannotTellTypesWithTheSameFieldsApart(t *testing.T) {
+	typed := func(name string) fk.Record { return fk.V(`{"id":1}`).With("(schema type)", name) }
+	letter := fk.V(`{"payload":{"id":1}}`)
+	require.Empty(t, parked(reference(t, "", typed("Placed")), "", nil, nil, letter).Missing(nil))
+	require.NotEmpty(t, parked(reference(t, "", typed("Placed"), typed("Canceled")), "", nil, nil, letter).Unmatched())
+	require.NotEmpty(t, parked(reference(t, "", typed("Placed")), "", nil, nil, typed("Canceled")).Unmatched())
+}
