@@ -69,6 +69,8 @@ type hooks struct {
 	h *harness
 }
 
+func (hooks) GateRetention(check func() bool) { check() }
+
 func (hooks) WaitEnded(bool) {}
 
 func (hooks) Disturbing() bool { return false }

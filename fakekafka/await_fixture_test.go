@@ -99,6 +99,7 @@ func (*fakeSearch) Limit(d time.Duration) (context.Context, context.CancelFunc) 
 }
 
 func (*fakeSearch) Started(core.Process, core.Controls) {}
+func (*fakeSearch) GateRetention(check func() bool)     { check() }
 func (*fakeSearch) HasFaults() bool                     { return true }
 func (*fakeSearch) Stopping() bool                      { return false }
 func (*fakeSearch) HidesGuests(string) bool             { return false }

@@ -124,7 +124,7 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Journal = journal.New(e, cmp.Or(o.MaxMemory, o.Guard.Capacity()))
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{
 		Config: configs, Features: o.features, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory, Guard: o.Guard,
-		Release: o.Release, Container: o.Container,
+		Release: o.Release, Container: o.Container, Retention: o.Retention,
 	})
 	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
 	if o.StableIDs {

@@ -96,6 +96,8 @@ type Options struct {
 	Audience audience.Audience
 	// Guard, if set, rejects writes when the process is short of memory.
 	Guard *memguard.Guard
+	// Retention, if set, decides which periodic retention checks take place.
+	Retention metadata.RetentionGate
 	// ACLs, if set, enables the authorizer.
 	ACLs *authz.Options
 

@@ -10,7 +10,7 @@ import (
 // InSearch returns the fakekafka.Option that attaches a run to a cluster. It must be the last option.
 func InSearch(run Run) func(*Target) error {
 	return Option(func(o *Options) (err error) {
-		o.Search = run
+		o.Search, o.Broker.Retention = run, run.GateRetention
 		if storage := &o.Broker.Storage; storage.Path != "" {
 			storage.Path, err = run.DataDir(storage.Path)
 		}
@@ -29,6 +29,8 @@ type Run interface {
 	Limit(time.Duration) (context.Context, context.CancelFunc)
 	// WaitEnded is called when a wait succeeds, or reaches the deadline of its context.
 	WaitEnded(expired bool)
+	// GateRetention is the cluster's metadata.RetentionGate.
+	GateRetention(check func() (removed bool))
 	// HasFaults reports whether the run's schedule has any.
 	HasFaults() bool
 	// Disturbing reports whether the search has added a member to a group, and the group has yet to

@@ -73,8 +73,20 @@ func (st *Store) EachPartition(fn func(*Partition)) {
 	}
 }
 
+// A RetentionGate is called on the control loop in place of each periodic retention check. It skips
+// the check or calls it. The check reports whether it has removed a segment.
+type RetentionGate func(check func() (removed bool))
+
 func (st *Store) applyRetention(now time.Time) {
-	st.EachPartition(func(p *Partition) { p.applyRetention(now) })
+	check := func() (removed bool) {
+		st.EachPartition(func(p *Partition) { removed = p.applyRetention(now).Segments > 0 || removed })
+		return removed
+	}
+	if st.retention != nil {
+		st.retention(check)
+	} else {
+		check()
+	}
 }
 
 // applyRetention removes the segments that are past their retention.

@@ -27,6 +27,7 @@ type Options struct {
 	Seed      uint64
 	MaxMemory int64           // the limit for all logs together; 0 for none
 	Guard     *memguard.Guard // nil if the process has no limit
+	Retention RetentionGate   // may be nil
 }
 
 // Store holds a cluster's topics, partitions and configs. Any goroutine may read a snapshot. Only
@@ -47,6 +48,7 @@ type Store struct {
 	firstID       int32
 	release       *release.Release
 	container     bool
+	retention     RetentionGate
 	supported     []wire.Feature
 	brokerValues  concurrent.Pointer[map[int32]*config.Values] // by node ID
 	clusterValues concurrent.Pointer[config.Values]            // of firstID
@@ -70,7 +72,7 @@ type Store struct {
 func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
 	st := &Store{Env: e, Journal: j, Guard: o.Guard, Configs: o.Config, supported: o.Features, Rand: rand.New(rand.NewPCG(o.Seed, 0))}
 	st.Codecs = &sync.Pool{New: func() any { return new(partitionlog.Codecs) }}
-	st.release, st.container = o.Release, o.Container
+	st.release, st.container, st.retention = o.Release, o.Container, o.Retention
 	st.memory.limit = o.MaxMemory
 	id := st.NewUUID()
 	st.ClusterID = base64.RawURLEncoding.EncodeToString(id[:])

@@ -31,6 +31,8 @@ type Run struct {
 	returned atomic.Bool // Test has returned
 	charted  atomic.Bool
 
+	usedRetention atomic.Bool // see plan.Baseline.UsesRetention
+
 	// mu guards the fields below, and is shared with rec and faults: naming a step, taking its fault
 	// and recording it are one atomic action, and so is a snapshot of the result. Hooks never block
 	// while they hold it, because that would stop the time of a bubble. It is locked before that of t.
