@@ -79,24 +79,18 @@ var examples = []example{
 	{
 		page: "explore.md", contains: "explore.Promise",
 		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
-			return f.consume(ctx, append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.HeartbeatInterval(3*time.Second)))
-		},
-		process: func(_ *fixture, r *kgo.Record) *kgo.Record {
-			return &kgo.Record{Topic: "out", Key: r.Key, Value: r.Value}
-		},
-		broken: []breakage{{name: "commits first", bug: commitsFirst, want: `breaks the promise at-least-once`}},
-	},
-	{
-		page: "explore.md", contains: "explore.Run(t, explore.Scenario",
-		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
 			// A bubble skips waits, so it is fastest with franz-go's own intervals.
 			return f.consume(ctx, append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.HeartbeatInterval(3*time.Second)))
 		},
 		process: func(_ *fixture, r *kgo.Record) *kgo.Record {
 			return &kgo.Record{Topic: "out", Key: r.Key, Value: r.Value}
 		},
-		broken: []breakage{{name: "commits first", bug: commitsFirst,
-			want: `FAILURE: worker crashed after its 1st OffsetCommit \(g\)`}},
+		broken: []breakage{
+			{name: "commits first", bug: commitsFirst, replace: "Test:", with: "MaxFailures: 1, Test:", // the first failure suffices
+				want: `(?s)FAILURE: worker crashed after its 1st OffsetCommit \(g\).*breaks the promise at-least-once`},
+			{name: "ignores a failed write", bug: ignoresErrors, replace: "Test:", with: "MaxFailures: 1, Test:",
+				want: `rejected with INVALID_RECORD`},
+		},
 	},
 	{
 		page: "faults.md", contains: "EvictAll",

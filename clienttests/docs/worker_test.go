@@ -25,6 +25,7 @@ const (
 	noInstanceID                 // it does not join as a static member
 	noRestart                    // it starts only once
 	acceptsPoison                // it accepts a job that it cannot process
+	ignoresErrors                // it commits although a write has failed
 )
 
 // consume is the application of most examples. It reads orders in the group billing, unless opts
@@ -71,6 +72,9 @@ func (f *fixture) handle(cl *kgo.Client, records []*kgo.Record) error {
 		return produce()
 	case commitsFirst:
 		return errors.Join(commit(), produce())
+	case ignoresErrors:
+		_ = produce()
+		return commit()
 	}
 	if err := produce(); err != nil {
 		return err
