@@ -66,3 +66,28 @@ func TestTestThatReliesOnRetentionKeepsIt(t *testing.T) {
 		}), secondWriteFails)
 	}
 }
+
+func TestRetentionIsKeptForRecordsThatOnlyAFaultCauses(t *testing.T) {
+	s := shortRetention(nil)
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+			if err := p.Step("publish", func() error { return nil }); err != nil {
+				return k.Topic("out").Produce(fakekafka.V("parked"))
+			}
+			return nil
+		}).AwaitExit(t)
+		k.FastForward(6 * time.Minute)
+		require.Empty(t, k.Topic("out").Records())
+	}
+	explore.Replay(t, s, "drop-connection:job/External/publish#1")
+}
+
+func TestCheckBeforeRetentionIsDueKeepsThePause(t *testing.T) {
+	s := shortRetention(func(t testing.TB, k *fakekafka.Cluster, app *fakekafka.App) {
+		app.AwaitExit(t)
+		k.FastForward(40 * time.Second) // the first check comes after 30 seconds
+		require.Len(t, k.Topic("out").Records(), 2)
+	})
+	s.Options = []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1, fakekafka.With("retention.ms", "60000"))}
+	explore.Replay(t, s, secondWriteFails)
+}

@@ -22,6 +22,7 @@ const memoryCheckInterval = 15 * time.Second
 // scheduleLogs schedules the log maintenance when a cluster starts.
 func (st *Store) scheduleLogs() {
 	d := st.ClusterConfig()
+	st.started = st.Clock.Now()
 	st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention).Idle = st.noLog(mayLoseSegments)
 	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers).Idle = st.noLog(hasProducers)
 	st.Tasks.Schedule("log cleaner", d.logTaskDelay, st.Interval("log.cleaner.backoff.ms"), st.cleanLogs).Idle = func(until time.Time) bool {
@@ -74,19 +75,31 @@ func (st *Store) EachPartition(fn func(*Partition)) {
 }
 
 // A RetentionGate is called on the control loop in place of each periodic retention check. It skips
-// the check or calls it. The check reports whether it has removed a segment.
-type RetentionGate func(check func() (removed bool))
+// the check or calls it. The check reports whether retention is due: it has removed a segment, or the
+// cluster has outlived the retention.ms of a log, even of an empty one.
+type RetentionGate func(check func() (isDue bool))
 
 func (st *Store) applyRetention(now time.Time) {
-	check := func() (removed bool) {
-		st.EachPartition(func(p *Partition) { removed = p.applyRetention(now).Segments > 0 || removed })
-		return removed
+	check := func() (isDue bool) {
+		st.EachPartition(func(p *Partition) {
+			removed := p.applyRetention(now)
+			isDue = isDue || removed.Segments > 0 || p.expiresWithin(now.Sub(st.started))
+		})
+		return isDue
 	}
 	if st.retention != nil {
 		st.retention(check)
 	} else {
 		check()
 	}
+}
+
+// expiresWithin reports whether retention deletes records of this age.
+func (p *Partition) expiresWithin(age time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c := p.log.Config()
+	return c.CleanupDelete && c.RetentionMs >= 0 && age.Milliseconds() > c.RetentionMs
 }
 
 // applyRetention removes the segments that are past their retention.

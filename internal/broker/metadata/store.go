@@ -49,6 +49,7 @@ type Store struct {
 	release       *release.Release
 	container     bool
 	retention     RetentionGate
+	started       time.Time // on the brokers' clock
 	supported     []wire.Feature
 	brokerValues  concurrent.Pointer[map[int32]*config.Values] // by node ID
 	clusterValues concurrent.Pointer[config.Values]            // of firstID

@@ -19,7 +19,7 @@ type Baseline struct {
 	WriteAfter time.Duration // the longest time from a first step to the first Produce
 	Exclusive  bool          // a client cannot run in several bubbles at once
 	Took       time.Duration // on the run's own clock
-	// UsesRetention is set if retention deleted records before the test returned.
+	// UsesRetention is set if retention was due before the test returned; see metadata.RetentionGate.
 	UsesRetention bool
 	// NeverJoins has, by process, the groups that waited in vain for its first incarnation, and that
 	// none of its incarnations has joined.
