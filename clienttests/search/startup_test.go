@@ -4,12 +4,14 @@ package search
 
 import (
 	"context"
+	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
@@ -45,4 +47,36 @@ func TestCoreReachesTheCallThatFollowsTheStartup(t *testing.T) {
 	r = explore.Search(t, migratingRelay(func(err error) error { return err }))
 	require.Empty(t, r.Failures, r)
 	require.Equal(t, 2, r.Passed, r)
+}
+
+func TestCallThatFollowsTheStartupGetsTheBudgetLast(t *testing.T) {
+	t.Parallel()
+	s := relay(func(ctx context.Context, p *fakekafka.Process) error {
+		if err := p.Step("commit", func() error { return nil }); err != nil {
+			return err
+		}
+		api := &http.Client{Transport: external.RoundTripper(p, "api", new(eventStore))}
+		return batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+			for _, r := range records {
+				resp, err := api.Post("http://api/events", "", nil)
+				if err != nil {
+					return err
+				}
+				resp.Body.Close()
+				if resp.StatusCode != http.StatusOK {
+					continue // the bug
+				}
+				if err := p.Step("commit", func() error { return forward(p, cl, r) }); err != nil {
+					return err
+				}
+			}
+			return cl.CommitRecords(ctx, records...)
+		}, kgo.DisableAutoCommit())(ctx, p)
+	}, fakekafka.InMemoryNetwork())
+	s.Faults = []explore.Kind{explore.DropConnection, explore.HTTPError}
+	s.Filter = func(f explore.Fault) bool { return f.Step.Resource == "commit" || f.Kind == explore.HTTPError }
+	s.MaxRuns = 4 // two without faults, the call at the start, and the status
+	r := explore.Search(t, s)
+	require.Len(t, r.Failures, 1, r)
+	require.Equal(t, "http-error:worker/External/api+POST+%2Fevents#1", r.Failures[0].Schedule.String())
 }

@@ -49,15 +49,19 @@ func (s *search) tryCore(singles plan.Singles) (all []successors, frozen []sched
 	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
 	// run beside them.
 	c := coreJobs{search: s, beside: s.Parallel > 1 && !s.bubble && s.MaxRuns == 0}
-	c.addSingles(singles.Core, false)
-	if !c.beside || s.ownTime { // the follow-ups of the jobs in progress get the budget first
-		s.dispatch(&c.queue)
+	endStage := func() {
+		if !c.beside || s.ownTime { // the follow-ups of the jobs in progress get the budget first
+			s.dispatch(&c.queue)
+		}
 	}
-	c.addSingles(s.untried(singles.AfterInput), true)
+	c.addSingles(singles.Core, false)
+	endStage()
 	for _, faults := range singles.Optional {
 		c.queue.add(job{tier: report.Core, faults: faults, optional: true})
 	}
 	s.addConditions(&c.queue, singles)
+	endStage()
+	c.addSingles(s.untried(singles.AfterInput), true)
 	s.dispatch(&c.queue)
 	for _, next := range slices.Concat(c.planned, c.moved) {
 		all = append(all, *next)

@@ -10,7 +10,7 @@ import (
 
 // wholeCore returns the schedules of the core, with the optional ones.
 func (s Singles) wholeCore() []schedule.Schedule {
-	return slices.Concat(s.Core, s.AfterInput, s.Optional)
+	return slices.Concat(s.Core, s.Optional, s.AfterInput)
 }
 
 // AtCheckpoint returns the schedules of the core in which a restart could come before the

@@ -17,7 +17,7 @@ type Singles struct {
 	// without them, so a budget that was chosen for Core stays sufficient.
 	Optional []schedule.Schedule
 	// AfterInput has the faults of the core at the effects that firstAfterInput returns. They are
-	// optional too, but get follow-ups as those in Core do.
+	// optional too, but get follow-ups as those in Core do. They are many, so they run last.
 	AfterInput []schedule.Schedule
 	Equivalent int
 	Applicable map[schedule.Kind]bool
