@@ -63,7 +63,17 @@ func NewHandler(k *fakekafka.Cluster, opts ...Option) (http.Handler, error) {
 	mux.Handle("GET /healthz", g.Public(health))
 	mux.Handle("GET /openapi.yaml", g.Public(http.HandlerFunc(api.OpenAPI)))
 	mux.Handle("/", g.Private(endpoints))
-	return mux, nil
+	return withCleanPaths(mux), nil
+}
+
+// withCleanPaths serves a path such as /api/v1//topics, which a ServeMux would redirect. A client that
+// does not follow redirects would take that response for a passed assertion.
+func withCleanPaths(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		cleaned := *r
+		cleaned.URL = r.URL.JoinPath()
+		next.ServeHTTP(w, &cleaned)
+	})
 }
 
 // Server is a running HTTP server.

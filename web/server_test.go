@@ -74,6 +74,20 @@ func post(h http.Handler, path, body string) *httptest.ResponseRecorder {
 	return w
 }
 
+// A client that does not follow redirects, such as Java's or curl, takes one for a passed assertion.
+func TestPathWithAnExtraSlashIsNotRedirected(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("t", 1))
+	k.Topic("t").Produce(fakekafka.V("1"))
+	h, err := web.NewHandler(k)
+	require.NoError(t, err)
+	require.Equal(t, http.StatusConflict, post(h, "/topics/t/check/matches", `{"records":[{"value":"2"}]}`).Code)
+	require.Equal(t, http.StatusOK, post(h, "/topics/t/check/matches", `{"records":[{"value":"1"}]}`).Code)
+	require.Equal(t, http.StatusNotFound, post(h, "topics//check/matches", `{"records":[{"value":"1"}]}`).Code)
+	require.Contains(t, post(h, "/instances/a%2F%2F..", "").Body.String(), `"a//.."`, "an escaped name stays intact")
+	require.Equal(t, http.StatusForbidden, get(h, "/api/v1//topics", "192.0.2.1:1", "").Code)
+}
+
 func TestAssertionsShareMatchesAndMessagesWithGo(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1))
