@@ -192,6 +192,14 @@ func TestExploreExplainsAFailedCleanRun(t *testing.T) {
 	explores(t, "-out out -wait-limit 10ms", relayCommand("-no-commit", "."), 2, "did not catch up within -wait-limit")
 }
 
+func TestExploreDoesNotTakeLoadedRecordsForOutput(t *testing.T) {
+	t.Parallel()
+	explores(t, "-topic out -out in -core -faults crash-after", relayCommand(), 2, "wrote nothing to -out in; it wrote to out")
+
+	flags := []string{"-load", "out=" + writeFile(t, "old.jsonl", `{"value": "old"}`), "-out", "out", "-replay", crashAfterProduce}
+	ends(t, exploreCommand(t, flags, relayCommand()), 0, "0 failures")
+}
+
 func TestExploreRejectsInvalidFlags(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]string{

@@ -15,6 +15,12 @@ func (w workload) NoOutput(groups []string) error { return w.r.missingOutput(gro
 func (w workload) PrintedError() string { return w.r.output.printedError() }
 
 func (w workload) Check() (retry bool, _ error) {
+	// The judge sees only that each -out topic has records, but they may all have been loaded.
+	if w.r.first {
+		if err := w.r.missingOutput(nil); err != nil {
+			return w.r.ctx.Err() == nil, err
+		}
+	}
 	err := w.r.check()
 	return !cannotRun(w.r.Check, err) && w.r.ctx.Err() == nil, err
 }
