@@ -61,7 +61,7 @@ class API:
         connection = HTTPConnection(host, timeout=_TIMEOUT_SECONDS)
         try:
             connection.connect()
-            _loop.close_on_cancel(connection.sock)
+            _loop.close_on_cancel(connection.sock, matches="/wait/matches" in path)
             connection.request(method, "/api/v1/" + path, body, headers)
             response = connection.getresponse()
             text = response.read().decode()

@@ -7,6 +7,7 @@ from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import ContextVar, copy_context
+from dataclasses import dataclass, field
 from functools import wraps
 from threading import Thread
 from typing import Any, ParamSpec, TypeVar
@@ -16,8 +17,16 @@ __tracebackhide__ = True
 P = ParamSpec("P")
 R = TypeVar("R")
 
-# Done when nobody awaits the current call any more.
-_abandoned: ContextVar[Future[None] | None] = ContextVar("abandoned", default=None)
+
+@dataclass
+class _Call:
+    abandoned: Future[None] = field(default_factory=Future)
+    """Done when nobody awaits the call's result any more."""
+    matches: bool = False
+    """The call can match records until the broker has responded."""
+
+
+_current: ContextVar[_Call | None] = ContextVar("call", default=None)
 
 
 def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
@@ -30,10 +39,10 @@ def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
     @wraps(method)
     async def call(*args: P.args, **kwargs: P.kwargs) -> R:
         result: Future[R] = Future()
-        abandoned: Future[None] = Future()
+        state = _Call()
 
         def run() -> None:
-            _abandoned.set(abandoned)
+            _current.set(state)
             try:
                 result.set_result(method(*args, **kwargs))
             except BaseException as error:  # noqa: BLE001 - the caller gets it
@@ -42,22 +51,33 @@ def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
         result.set_running_or_notify_cancel()
         Thread(target=copy_context().run, args=(run,), daemon=True).start()
         try:
-            return await asyncio.wrap_future(result)
-        finally:
-            abandoned.set_result(None)
+            try:
+                return await asyncio.wrap_future(result)
+            finally:
+                state.abandoned.set_result(None)
+        except asyncio.CancelledError:
+            if state.matches:  # or it could take a record that the test produces next
+                with suppress(Exception):
+                    await asyncio.wrap_future(result)
+            raise
 
     return call
 
 
-def close_on_cancel(connection: socket.socket) -> None:
-    """End a request if its call is cancelled, so that it matches no later record."""
+def close_on_cancel(connection: socket.socket, *, matches: bool) -> None:
+    """End a request if its call is cancelled.
+
+    A request that matches records closes only its sending side, because the response
+    shows that the broker has ended it.
+    """
 
     def close(_: object) -> None:
         with suppress(OSError):  # the request has ended
-            connection.shutdown(socket.SHUT_RDWR)
+            connection.shutdown(socket.SHUT_WR if matches else socket.SHUT_RDWR)
 
-    if abandoned := _abandoned.get():
-        abandoned.add_done_callback(close)
+    if call := _current.get():
+        call.matches = matches
+        call.abandoned.add_done_callback(close)
 
 
 def blocks_tasks() -> bool:

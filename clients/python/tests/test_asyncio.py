@@ -2,7 +2,9 @@
 
 import asyncio
 import inspect
+import socket
 import threading
+import time
 from typing import Any
 
 import pytest
@@ -121,3 +123,37 @@ def test_cancelled_wait_ends(kafka: Broker) -> None:
         assert wait.cancelled() and not thread.is_alive()
 
     asyncio.run(run())
+
+
+def test_cancelled_wait_matches_no_later_record(kafka: Broker) -> None:
+    async def run() -> None:
+        orders = kafka.topic("orders")
+        for _ in range(10):
+            with pytest.raises(asyncio.TimeoutError):
+                await asyncio.wait_for(orders.aio.wait_count(1, timeout=600), 0.01)
+            orders.produce("x")
+            orders.assert_records("x")
+
+    asyncio.run(run())
+
+
+def test_cancellation_waits_for_a_slow_broker() -> None:
+    received, ended = threading.Event(), threading.Event()
+
+    def serve(listener: socket.socket) -> None:
+        with listener.accept()[0] as connection:
+            while connection.recv(4096):
+                received.set()
+            time.sleep(SHORT)  # a busy broker could still match a record
+            ended.set()
+
+    async def run(kafka: Broker) -> None:
+        wait = asyncio.create_task(kafka.topic("orders").aio.wait_count(1))
+        assert await asyncio.to_thread(received.wait, LONG)
+        wait.cancel()
+        await asyncio.wait([wait])
+        assert wait.cancelled() and ended.is_set()
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=serve, args=[listener], daemon=True).start()
+        asyncio.run(run(Broker("", f"http://127.0.0.1:{listener.getsockname()[1]}")))
