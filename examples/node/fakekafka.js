@@ -12,6 +12,7 @@ const script = `
 export async function start(...flags) {
   const child = spawn("fakekafka", ["run", ...flags, "--", process.execPath, "-e", script], {
     stdio: ["pipe", "pipe", "inherit"],
+    env: { ...process.env, NODE_OPTIONS: "" }, // a preloaded module could print
   });
   const closed = once(child, "close"); // rejects if the command is missing
   const [line] = await Promise.race([once(createInterface(child.stdout), "line"), closed]);

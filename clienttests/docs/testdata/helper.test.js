@@ -5,6 +5,8 @@ import { Kafka, logLevel } from "kafkajs";
 import { start } from "./fakekafka.js";
 
 test("removes a fault, and stops, crashes and restarts an instance", async (t) => {
+  // The helper's own Node process must not load what the test preloads, which may print.
+  process.env.NODE_OPTIONS = "--import=data:text/javascript,console.log(1)";
   const kafka = await start("-topic", "orders:2", "-brokers", "2", "-http-token", "secret");
   /** @type {import("kafkajs").Consumer[]} */
   const consumers = [];
