@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 func javaArgs(classPath string, args ...string) []string {
@@ -38,7 +40,12 @@ func javaShareConsumer(t *testing.T, mavenArgs ...string) {
 		require.NoError(t, cl.ProduceSync(e.ctx, kgo.StringRecord(value)).FirstErr())
 	}
 
-	cmd := exec.CommandContext(e.ctx, "java", javaArgs(path, "ShareWorker", e.addr, group, topic, "9")...)
+	args := javaArgs(path, "ShareWorker", topic, "9")
+	config := fakekafka.ClientConfig{Addrs: []string{e.addr}, ClientID: "worker", ShortTimers: true}
+	for key, value := range config.Java(map[string]string{"group.id": group, "share.acknowledgement.mode": "explicit"}) {
+		args = append(args, key+"="+value)
+	}
+	cmd := exec.CommandContext(e.ctx, "java", args...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	require.NoError(t, err, "%s", out)

@@ -71,6 +71,22 @@ func TestClientPropertiesOnlyShortenTimers(t *testing.T) {
 	require.Subset(t, c.Librdkafka(app), timers)
 }
 
+// Java 4.3.1 and librdkafka throw an error for a heartbeat interval with any of these settings.
+func TestClientPropertiesOmitARejectedHeartbeatInterval(t *testing.T) {
+	t.Parallel()
+	c := fk.Start(t).ClientConfig("a")
+	for key, value := range map[string]string{
+		"share.acknowledgement.mode": "implicit",
+		"share.acquire.mode":         "record_limit",
+		"group.protocol":             "CONSUMER ", // Java trims the values of a properties file
+	} {
+		app := map[string]string{"group.id": "billing", key: value}
+		require.NotContains(t, c.Java(app), "heartbeat.interval.ms", key)
+		require.NotContains(t, c.Librdkafka(app), "heartbeat.interval.ms", key)
+	}
+	require.Equal(t, "10", c.Java(map[string]string{"group.id": "billing"})["heartbeat.interval.ms"])
+}
+
 func TestClientPropertiesKeepTokenForValidator(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t, fk.OAuthBearer(func(string, map[string]string) (string, time.Time, error) { return "a", time.Time{}, nil }))

@@ -17,8 +17,10 @@ import (
 
 // Librdkafka returns the properties for librdkafka and its bindings, such as confluent-kafka-go.
 // They are a copy of app, which may be nil, with the addresses, client ID, TLS and SASL replaced and
-// the timers shortened. Retry counts and backoffs stay the application's. Put group.protocol into
-// app: under KIP-848 the client rejects a heartbeat interval.
+// the timers shortened. Retry counts and backoffs stay the application's.
+//
+// KIP-848 and share consumers reject a heartbeat interval. To omit it, put group.protocol or
+// share.acknowledgement.mode into app. The default of the latter is "implicit".
 func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 	if c.k != nil {
 		c.k.helper.Helper()
@@ -117,12 +119,20 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 
 func (p properties) setGroupTimers() {
 	p.shorten(autoCommitInterval, shortAutoCommitMillis)
-	if !p.usesKIP848() {
+	if !p.usesKIP848() && !p.usesShareGroup() {
 		p.shorten("heartbeat.interval.ms", 10)
 	}
 }
 
-func (p properties) usesKIP848() bool { return strings.EqualFold(p["group.protocol"], "consumer") }
+func (p properties) usesKIP848() bool {
+	return strings.EqualFold(strings.TrimSpace(p["group.protocol"]), "consumer")
+}
+
+// usesShareGroup reports whether p has a setting that only share consumers use. The properties of a
+// share consumer without one look like those of a classic consumer.
+func (p properties) usesShareGroup() bool {
+	return p["share.acknowledgement.mode"] != "" || p["share.acquire.mode"] != ""
+}
 
 // noteAutoCommits records whether the final properties shorten the interval of a consumer's automatic
 // commits, so that a failure can name it.
