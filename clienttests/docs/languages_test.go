@@ -23,10 +23,10 @@ import (
 // listing matches a block that follows a link to the example file that it shows.
 var listing = regexp.MustCompile("(?ms)^\\[`([^`\n]+)`\\]\\(([^)\n]+)\\):\n\n```\\w+\n(.*?)^```$")
 
-// helperLink matches the link to the helper, which the user copies without a listing.
-var helperLink = regexp.MustCompile("(?m)^Copy the helper \\[`([^`\n]+)`\\]\\(([^)\n]+)\\)")
+// fileLink matches a link to an example file by its path, with or without a listing.
+var fileLink = regexp.MustCompile("\\[`([^`\n]+)`\\]\\((\\.\\./examples/[^)\n]+)\\)")
 
-// listedFiles returns the files of docs/LANGUAGE.md, by their paths in the user's project.
+// listedFiles returns the files that docs/LANGUAGE.md links, by their paths in the user's project.
 // It fails unless each block of the page equals its file in examples/LANGUAGE.
 func listedFiles(t *testing.T, language string) map[string]string {
 	page, err := os.ReadFile("../../docs/" + language + ".md")
@@ -34,7 +34,6 @@ func listedFiles(t *testing.T, language string) map[string]string {
 	files := map[string]string{}
 	for _, m := range listing.FindAllStringSubmatch(string(page), -1) {
 		name, link, code := m[1], m[2], m[3]
-		require.Equal(t, path.Join("../examples", language, name), link)
 		example, err := os.ReadFile(path.Join("..", link))
 		require.NoError(t, err)
 		require.Equal(t, string(example), code, "%s.md differs from %s", language, link)
@@ -42,11 +41,13 @@ func listedFiles(t *testing.T, language string) map[string]string {
 	}
 	require.NotEmpty(t, files)
 	require.Len(t, files, len(parseBlocks(language, string(page))), "each block must follow a link to its file")
-	helper := helperLink.FindStringSubmatch(string(page))
-	require.NotNil(t, helper, "%s.md does not link its helper", language)
-	code, err := os.ReadFile(path.Join("..", helper[2]))
-	require.NoError(t, err)
-	files[helper[1]] = string(code)
+	for _, m := range fileLink.FindAllStringSubmatch(string(page), -1) {
+		name, link := m[1], m[2]
+		require.Equal(t, path.Join("../examples", language, name), link)
+		code, err := os.ReadFile(path.Join("..", link))
+		require.NoError(t, err)
+		files[name] = string(code)
+	}
 	return files
 }
 
