@@ -142,8 +142,9 @@ def test_cancellation_waits_for_a_slow_broker() -> None:
 
     def serve(listener: socket.socket) -> None:
         with listener.accept()[0] as connection:
-            while connection.recv(4096):
-                received.set()
+            while data := connection.recv(4096):
+                if data.endswith(b"}"):  # the request is complete
+                    received.set()
             time.sleep(SHORT)  # a busy broker could still match a record
             ended.set()
 
