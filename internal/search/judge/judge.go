@@ -19,6 +19,7 @@ type Judge struct {
 	topics     []string // of the promises, with their dead-letter topics
 	learned    bool     // the first run has ended
 	first      output
+	unwritten  []string     // the topics with a promise to which no process produced in the first run
 	references []*reference // one for each promise
 	confirmed  bool         // a second run agrees with the references
 	setting    func(string) string
@@ -151,6 +152,7 @@ func (r *Run) finalOutput() output {
 // Learn makes the output of the first run the reference. That run had these steps.
 func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
 	j.first, j.learned = first.finalOutput(), true
+	j.unwritten = first.unwrittenTopics()
 	for _, p := range j.promises {
 		ref, err := newReference(p, j.first, j.setting)
 		if err != nil {
