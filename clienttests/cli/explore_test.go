@@ -200,6 +200,17 @@ func TestExploreDoesNotTakeLoadedRecordsForOutput(t *testing.T) {
 	ends(t, exploreCommand(t, flags, relayCommand()), 0, "0 failures")
 }
 
+func TestExploreNotesALoadedTopicIfTheResultCanFail(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	for _, flags := range []string{"-out out", "-promise exactly-once", "-promise last-per-key", "-dead-letter out", "-check true"} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			explores(t, "-topic out -out in -replay "+crashAfterProduce+" "+flags, relayCommand(), 0, "no process produced to in ")
+		})
+	}
+}
+
 func TestExploreRejectsInvalidFlags(t *testing.T) {
 	t.Parallel()
 	for flags, want := range map[string]string{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -92,6 +93,17 @@ func (r *run) missingOutput(groups []string) error {
 		return fmt.Errorf("%s or to any other topic", text)
 	}
 	return nil
+}
+
+// resultCanFail reports whether a later run could have a wrong result. A topic that has only loaded
+// records cannot lose any, but some promises also notice an added or parked record.
+func (r *run) resultCanFail() bool {
+	sizes := topicSizes(r.k)
+	return r.Check != "" || slices.ContainsFunc(r.Scenario.Promises, func(p judge.Promise) bool {
+		written := sizes[p.Topic] != r.input[p.Topic]
+		noticesAdditions := p.Guarantee == judge.ExactlyOnce || p.Guarantee == judge.LastPerKey
+		return written || noticesAdditions || p.DeadLetter != ""
+	})
 }
 
 func (r *run) inputHint() string {
