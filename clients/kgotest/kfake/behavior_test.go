@@ -777,6 +777,36 @@ func TestControlMeetsAWaitingFetchOnce(t *testing.T) {
 	})
 }
 
+func TestControlEditsAWaitingFetch(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		incremental bool
+		edit        func(*kmsg.FetchRequest)
+		want        fetched
+	}{
+		"Partitions": {false, func(req *kmsg.FetchRequest) {
+			req.Topics[0].Partitions = req.Topics[0].Partitions[1:]
+		}, fetched{withRecords: []int32{1}}},
+		"Session": {true, func(req *kmsg.FetchRequest) {
+			req.ForgottenTopics = []kmsg.FetchRequestForgottenTopic{{Topic: "t", Partitions: []int32{0}}}
+		}, fetched{withRecords: []int32{1}}},
+		"SessionEpoch": {true, func(req *kmsg.FetchRequest) { req.SessionEpoch = 99 }, fetched{code: kerr.InvalidFetchSessionEpoch.Code}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(t *testing.T, r rig) {
+				f := r.waitingFetch(c.incremental)
+				r.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
+					r.DropControl()
+					c.edit(req.(*kmsg.FetchRequest))
+					return nil, nil, false
+				})
+				r.produce(produceRequest("t", "k", time.Now(), 1, 0))
+				equal(t, f.result(), c.want)
+			})
+		})
+	}
+}
+
 func TestIdleMemberGetsNoRecordThroughANewFault(t *testing.T) {
 	t.Parallel()
 	for key, group := range map[kmsg.Key]kgo.Opt{kmsg.Fetch: kgo.ConsumerGroup("g"), kmsg.ShareFetch: kgo.ShareGroup("g")} {

@@ -82,7 +82,8 @@ func (c *Cluster) Control(fn func(kmsg.Request) (kmsg.Response, error, bool)) {
 //   - an error and true: the connection is closed.
 //   - nil, nil and true: the client gets no response, and the connection stays open.
 //
-// A fetch that is already waiting reaches fn when its wait ends. An edit of it then has no effect.
+// A fetch that is already waiting reaches fn when its wait ends. An edit of a ShareFetch then has
+// no effect.
 //
 // A function that returns true is removed, unless it has called [Cluster.KeepControl]. Functions for
 // the request's key run first, then those for every key, each in the order of their addition.
@@ -202,7 +203,8 @@ func (c *Cluster) intercept() {
 		cs.outcomes = map[uint64]outcome{}
 		c.k.On(fakekafka.AnyAPI).Optional().When(c.isControlled).Edit(func(call *fakekafka.Call) { c.runControls(call, everyone) })
 		c.k.On(fakekafka.AnyAPI).Optional().When(cs.hasOutcome).Handle(cs.applyOutcome)
-		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasNewcomers).Handle(c.runNewcomers)
+		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasNewcomers).Edit(c.runNewcomers)
+		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasOutcome).Handle(cs.applyOutcome)
 	})
 }
 

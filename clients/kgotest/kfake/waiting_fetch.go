@@ -3,8 +3,6 @@ package kfake
 import (
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
@@ -41,10 +39,4 @@ func (cs *controls) hasNewcomers(fetch *fakekafka.Call) bool {
 	return len(functions)+len(faults) > 0
 }
 
-func (c *Cluster) runNewcomers(fetch *fakekafka.Call) (kmsg.Response, bool) {
-	c.runControls(fetch, (*newcomer).hasMissed)
-	if !c.controls.hasOutcome(fetch) {
-		return nil, false
-	}
-	return c.controls.applyOutcome(fetch)
-}
+func (c *Cluster) runNewcomers(fetch *fakekafka.Call) { c.runControls(fetch, (*newcomer).hasMissed) }

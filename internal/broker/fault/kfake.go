@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -23,13 +24,13 @@ type KfakeTraits struct {
 
 func (r *Rule) isOnlyForWokenFetches() bool { return r.Kfake != nil && r.Kfake.OnWake }
 
-// errEndedByRule ends the handler of a fetch whose response a rule has replaced.
+// errEndedByRule ends the handler of a fetch whose request or response a rule has replaced.
 var errEndedByRule = errors.New("a rule has ended the fetch")
 
 // applyToWokenFetch applies the rules that a fetch has yet to meet at the end of a wait.
 func (w *ruleRun) applyToWokenFetch() error {
 	w.outcome.hasWaited = true
-	failing := len(w.partial)
+	waited, failing := w.r.Body, len(w.partial)
 	var onWake []*Rule
 	for _, rule := range w.in.rules.all() {
 		if rule.isOnlyForWokenFetches() {
@@ -46,10 +47,24 @@ func (w *ruleRun) applyToWokenFetch() error {
 	if w.swallowed || !w.serving {
 		return errEndedByRule
 	}
+	if edited, ok := w.r.Body.(*kmsg.FetchRequest); ok && edited != waited {
+		prepareSecondRead(edited, waited.(*kmsg.FetchRequest))
+		return errEndedByRule
+	}
 	if len(w.partial) > failing {
 		w.r.ResourceError = w.in.codesOf(w.r.Body, w.partial)
 	}
 	return nil
+}
+
+// prepareSecondRead lets the broker handle a fetch that was edited at the end of its wait. The first
+// handling has advanced the session's epoch, and the second does so again. The client therefore opens a
+// new session afterwards.
+func prepareSecondRead(edited, waited *kmsg.FetchRequest) {
+	edited.MaxWaitMillis = 0
+	if incremental(waited) && edited.SessionEpoch == waited.SessionEpoch {
+		edited.SessionEpoch = fetchsession.NextEpoch(waited.SessionEpoch)
+	}
 }
 
 // failsOnlyAcknowledgements reports whether a rule comes too late for a fetch that has waited, because
