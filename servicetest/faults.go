@@ -26,6 +26,7 @@ import (
 type faultSearch struct {
 	suite   *suite
 	subtest subtest
+	order   responseOrder
 
 	mu       sync.Mutex
 	known    knowledge // the first run adds to it
@@ -57,6 +58,9 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 		c.Parallel = min(c.Parallel, cap(s.clusters))
 	}
 	r, err := search.Run(ctx, c, quiet{})
+	if err == nil && !slices.ContainsFunc(r.Failures, endsSearch) {
+		f.repeatInReverse(ctx, c, r)
+	}
 	f.mu.Lock() // an abandoned run may still be executing
 	defer f.mu.Unlock()
 	return f.outcome(ctx, t, r, err)
@@ -128,6 +132,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 
 	b := f.suite.newTestbed(t.Context(), f.rulesOf(faults, known), known)
 	b.faults = faults
+	f.order.apply(k, faults)
 	b.run(t, k, f.subtest.play)
 	news := slices.DeleteFunc(slices.Clone(b.noted), func(p *report.Problem) bool { return known.problems[p.Kind] })
 	f.mu.Lock()

@@ -1,0 +1,77 @@
+//go:build long
+
+package wholeservice
+
+import (
+	"context"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+// batchRuns check that Faults rejects each outer partition at each end of a response.
+var batchRuns = []run{
+	{name: "checks all results", only: "Faults", change: batcher{check: kgo.ProduceResults.FirstErr}.replace, not: `reverse order`},
+	lostBatch("checks the first result, and loses the lowest partition", batcher{1, firstResult}),
+	lostBatch("checks the first result, and loses the highest partition", batcher{0, firstResult}),
+	lostBatch("checks the last result, and loses the lowest partition", batcher{1, lastResult}),
+	lostBatch("checks the last result, and loses the highest partition", batcher{0, lastResult}),
+	{name: "replays the reverse order", only: "Faults", fails: true, change: batcher{1, firstResult}.replace,
+		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`committed past it`}},
+}
+
+func lostBatch(name string, b batcher) run {
+	return run{name: name, only: "Faults", fails: true, change: b.replace,
+		want: []string{anInput + `has no output; instance "a" committed past it`, `replay: .*rejected-(last-)?partition`}, not: `not confirmed|Rewrite`}
+}
+
+func firstResult(results kgo.ProduceResults) error { return results[0].Err }
+func lastResult(results kgo.ProduceResults) error  { return results[len(results)-1].Err }
+
+// A batcher is a relay that writes each poll in one call, to both partitions of "out".
+type batcher struct {
+	noticed int32 // it checks all results of this partition
+	check   func(kgo.ProduceResults) error
+}
+
+func (b batcher) replace(t *testing.T, s *servicetest.Service) { withFunction(b.run)(t, s) }
+
+func (b batcher) run(ctx context.Context, p *fakekafka.Process) error {
+	cl, err := kgo.NewClient(append(relay{}.options(p, nil), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for {
+		records := cl.PollFetches(ctx).Records()
+		if ctx.Err() != nil {
+			return nil
+		}
+		if err := b.write(p.Context(), cl, records); err != nil {
+			return err
+		}
+		_ = cl.CommitRecords(p.Context(), records...) // the next commit covers a failed one
+	}
+}
+
+func (b batcher) write(ctx context.Context, cl *kgo.Client, records []*kgo.Record) error {
+	if len(records) == 0 {
+		return nil
+	}
+	var outputs []*kgo.Record
+	for _, in := range records {
+		output := outputOf(in)
+		output.Partition = in.Partition % 2
+		outputs = append(outputs, output)
+	}
+	results := cl.ProduceSync(ctx, outputs...)
+	for _, result := range results {
+		if result.Err != nil && result.Record.Partition == b.noticed {
+			return result.Err
+		}
+	}
+	return b.check(results)
+}

@@ -1,0 +1,72 @@
+package servicetest
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync/atomic"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/decode"
+	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// A service that checks only one result of a batch notices a rejected partition only at one place in
+// the response. Kafka promises no order there. Our broker follows the request, whose order is random
+// in franz-go. This file fixes that order, so that Faults rejects the lowest and the highest partition
+// both first and last.
+
+// A responseOrder sorts the Produce responses of the runs that reject one partition.
+type responseOrder struct {
+	isUsed, isReversed atomic.Bool
+}
+
+func (o *responseOrder) apply(k *fakekafka.Cluster, faults schedule.Schedule) {
+	if !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.Kind.RejectsPartition() }) {
+		return
+	}
+	o.isUsed.Store(true)
+	sign := 1
+	if o.isReversed.Load() {
+		sign = -1
+	}
+	rule := k.On(fakekafka.Produce).Optional()
+	rule.Rewrite(func(c *fakekafka.Call) {
+		if slices.ContainsFunc(decode.Writes(c.Response), isRejected) {
+			rule.Remove() // a report would list it among the faults
+		}
+		topics := c.Response.(*kmsg.ProduceResponse).Topics
+		sorted.Stable(topics, func(a, b kmsg.ProduceResponseTopic) int { return sign * cmp.Compare(a.Topic, b.Topic) })
+		for _, topic := range topics {
+			sorted.Stable(topic.Partitions, func(a, b kmsg.ProduceResponseTopicPartition) int {
+				return sign * cmp.Compare(a.Partition, b.Partition)
+			})
+		}
+	})
+}
+
+func isRejected(w decode.Write) bool { return w.Code == int16(wire.InvalidRecord) }
+
+// repeatInReverse repeats the runs that have rejected one partition, and adds their results to the
+// report of the first search. That search is conclusive without them, so the deadline may cut them.
+func (f *faultSearch) repeatInReverse(ctx context.Context, c search.Config, r *searchreport.Report) {
+	if !f.order.isUsed.Load() {
+		return
+	}
+	f.order.isReversed.Store(true)
+	c.Faults = []schedule.Kind{schedule.RejectedPartition}
+	reversed, err := search.Run(ctx, c, quiet{})
+	if err != nil || reversed.Inconclusive {
+		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because those runs did not finish")
+	}
+	if err == nil {
+		r.Runs, r.Passed = r.Runs+reversed.Runs, r.Passed+reversed.Passed
+		r.Failures = append(r.Failures, reversed.Failures...)
+	}
+}
