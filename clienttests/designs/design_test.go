@@ -21,6 +21,7 @@ type design struct {
 	Batch, Workers int
 	Linger         time.Duration // how long a batch waits for more records
 	ExitsAtError   bool          // otherwise it retries
+	WritesBatches  bool          // each worker writes its share of a batch in one call
 
 	RelayStart, RelayPause, Lease time.Duration // of the outbox
 
@@ -54,6 +55,8 @@ const (
 	ignoresError  loss = "ignores an error"
 	dropsAtStop   loss = "drops work at a stop"
 	dropsAtRevoke loss = "drops work at a revocation"
+	checksFirst   loss = "checks only the first result of each write"
+	checksLast    loss = "checks only the last result of each write"
 )
 
 func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
@@ -98,11 +101,13 @@ func drawCorrect(seed int) design {
 		d.Lease = pick(r, 0, 5*time.Second)
 	case inTransaction:
 		d.Commit = afterEach
+	case inTopic:
+		d.WritesBatches = d.Client == franzGo && pick(r, false, true)
 	}
 	return d
 }
 
-// drawLossy returns the design of a seed with a bug, and with the settings that the bug needs.
+// drawLossy returns the design of a seed with a bug.
 func drawLossy(seed int) design {
 	d := drawCorrect(seed)
 	losses := []loss{ignoresError, dropsAtStop}
@@ -112,8 +117,16 @@ func drawLossy(seed int) design {
 	if d.Result != inTransaction && d.Client != kafkaGo { // a Reader reports no revocation
 		losses = append(losses, dropsAtRevoke)
 	}
-	d.Loss = pick(rand.New(rand.NewPCG(uint64(seed), 1)), losses...)
-	switch d.Loss {
+	if d.WritesBatches {
+		losses = append(losses, checksFirst, checksLast)
+	}
+	return d.with(pick(rand.New(rand.NewPCG(uint64(seed), 1)), losses...))
+}
+
+// with adds a bug, and the settings that it needs.
+func (d design) with(bug loss) design {
+	d.Loss = bug
+	switch bug {
 	case commitsFirst:
 		d.Commit = afterEach
 	case commitsBuffer:
@@ -125,6 +138,9 @@ func drawLossy(seed int) design {
 		if d.Client == franzGo {
 			d.Commit = blocking
 		}
+	case checksFirst, checksLast:
+		d.Batch, d.Workers = 20, 4
+		d.Brokers = 1 // the responses of several brokers race
 	}
 	return d
 }

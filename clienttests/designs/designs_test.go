@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"runtime"
@@ -34,7 +35,7 @@ var (
 const seedVariable = "DESIGNS_SEED"
 
 func TestCorrectDesigns(t *testing.T) {
-	runAll(t, drawCorrect, *correct, func(t *testing.T, output string, err error) {
+	runAll(t, drawCorrect, *correct, "", func(t *testing.T, output string, err error) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, output)
 		}
@@ -45,7 +46,7 @@ func TestCorrectDesigns(t *testing.T) {
 // Some losses need a race, so one design in a hundred may pass.
 func TestLossyDesigns(t *testing.T) {
 	var missed atomic.Int64
-	runAll(t, drawLossy, *lossy, func(t *testing.T, output string, err error) {
+	runAll(t, drawLossy, *lossy, "", func(t *testing.T, output string, err error) {
 		if err == nil || !strings.Contains(output, "committed past it") {
 			missed.Add(1)
 			t.Log("the loss was not found:\n", output)
@@ -54,8 +55,23 @@ func TestLossyDesigns(t *testing.T) {
 	assert.LessOrEqual(t, int(missed.Load()), *lossy/100, "designs whose loss was not found")
 }
 
-// runAll passes the output of each child to check. In a child, it runs one design instead.
-func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *testing.T, output string, err error)) {
+// The order of the partitions in a request of franz-go is random, and must not decide the verdict.
+func TestPartlyCheckedBatches(t *testing.T) {
+	draw := func(seed int) design {
+		d := drawCorrect(seed)
+		for r := rand.New(rand.NewPCG(uint64(seed), 2)); !d.WritesBatches; {
+			d = drawCorrect(r.Int())
+		}
+		return d.with([]loss{checksFirst, checksLast}[seed%2])
+	}
+	runAll(t, draw, *lossy, "Faults", func(t *testing.T, output string, err error) {
+		assert.Error(t, err)
+		assert.Contains(t, output, "committed past it")
+	})
+}
+
+// runAll passes the output of each child to check. A child runs the subtests of one design that match a pattern.
+func runAll(t *testing.T, draw func(seed int) design, count int, subtests string, check func(t *testing.T, output string, err error)) {
 	const longChurnEvery = 40 // LongChurn costs several times as much as all other subtests
 	if seed, err := strconv.Atoi(os.Getenv(seedVariable)); err == nil {
 		s := draw(seed).service(seed)
@@ -72,7 +88,7 @@ func runAll(t *testing.T, draw func(seed int) design, count int, check func(t *t
 	var children errgroup.Group
 	children.SetLimit(runtime.NumCPU())
 	for seed := *first; seed < *first+count; seed++ {
-		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=5m", "-test.run=^"+t.Name()+"$")
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=5m", "-test.run=^"+t.Name()+"$/"+subtests)
 		child.Env = append(os.Environ(), fmt.Sprint(seedVariable, "=", seed))
 		children.Go(func() error {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -30,6 +30,19 @@ func writerOf(cl *kgo.Client) writeFunc {
 	}
 }
 
+func batchWriterOf(cl *kgo.Client) batchFunc {
+	return func(ctx context.Context, batch []message) (errs []error) {
+		var records []*kgo.Record
+		for _, m := range batch {
+			records = append(records, &kgo.Record{Topic: m.topic, Key: m.key, Value: m.value})
+		}
+		for _, result := range cl.ProduceSync(ctx, records...) {
+			errs = append(errs, result.Err)
+		}
+		return errs
+	}
+}
+
 func newFranzWriter(inst instance) (writeFunc, func(), error) {
 	cl, err := kgo.NewClient(inst.franzOptions()...)
 	if err != nil {
@@ -86,6 +99,7 @@ func consumeWithFranz(inst instance, id string) error {
 		return err
 	}
 	defer inst.closer(cl)()
+	inst.writeBatch = batchWriterOf(cl)
 	h := handler{inst, func(batch []message) error { return inst.commitWithFranz(cl, batch) }}
 	for inst.stop.Err() == nil {
 		batch := messagesOf(cl.PollRecords(inst.stop, inst.Batch))

@@ -5,6 +5,7 @@ package designs
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -51,6 +52,9 @@ func (h handler) drops(ctx context.Context) bool {
 }
 
 func (h handler) handleAll(ctx context.Context, batch []message) error {
+	if h.WritesBatches {
+		return h.handleInShares(ctx, batch)
+	}
 	pool, ctx := errgroup.WithContext(ctx)
 	pool.SetLimit(h.Workers)
 	for _, m := range batch {
@@ -62,6 +66,45 @@ func (h handler) handleAll(ctx context.Context, batch []message) error {
 		})
 	}
 	return pool.Wait()
+}
+
+// handleInShares divides a batch among the workers.
+func (h handler) handleInShares(ctx context.Context, batch []message) error {
+	pool, ctx := errgroup.WithContext(ctx)
+	for share := range slices.Chunk(batch, max((len(batch)+h.Workers-1)/h.Workers, 1)) {
+		pool.Go(func() error { return h.handleShare(ctx, share) })
+	}
+	return pool.Wait()
+}
+
+// handleShare collects the results of some messages, and writes them in one call.
+func (h handler) handleShare(ctx context.Context, share []message) error {
+	var results []message
+	h.write = func(_ context.Context, m message) error {
+		results = append(results, m)
+		return nil
+	}
+	if !pause(ctx, h.Work) {
+		return ctx.Err()
+	}
+	for _, m := range share {
+		if err := h.handle(ctx, m); err != nil {
+			return err
+		}
+	}
+	if len(results) == 0 {
+		return nil
+	}
+	return h.persist(ctx, func() error {
+		errs := h.writeBatch(h.grace, results)
+		switch h.Loss {
+		case checksFirst:
+			return errs[0]
+		case checksLast:
+			return errs[len(errs)-1]
+		}
+		return errors.Join(errs...)
+	})
 }
 
 // persist calls attempt until it succeeds, unless the design exits at an error.

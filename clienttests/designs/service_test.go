@@ -31,10 +31,14 @@ func (d design) input(i int) fakekafka.Record {
 
 // service describes the design to servicetest.
 func (d design) service(seed int) servicetest.Service {
+	outPartitions := 2
+	if d.WritesBatches { // with two, the keys of a batch often share one
+		outPartitions = 4
+	}
 	s := servicetest.Service{
 		Options: []fakekafka.Option{
 			fakekafka.Seed(uint64(seed)), fakekafka.Brokers(d.Brokers),
-			fakekafka.Topic(in, d.Partitions), fakekafka.Topic(out, 2), fakekafka.Topic(dead, 1), fakekafka.Topic(retry, 2),
+			fakekafka.Topic(in, d.Partitions), fakekafka.Topic(out, outPartitions), fakekafka.Topic(dead, 1), fakekafka.Topic(retry, 2),
 		},
 		Group: group, In: in, Input: d.input, Setup: d.setup,
 		Strict: true, Churn: true, ExactlyOnce: d.Result == inTransaction,
@@ -84,6 +88,8 @@ type instance struct {
 	stop  context.Context // ends when the instance is told to stop, or fails
 	grace context.Context // ends a few seconds later
 	write writeFunc
+
+	writeBatch batchFunc // only with franz-go
 }
 
 // A message is a record of any client.
@@ -94,6 +100,9 @@ type message struct {
 }
 
 type writeFunc func(context.Context, message) error
+
+// A batchFunc writes several messages, and returns their results in the order of their completion.
+type batchFunc func(context.Context, []message) []error
 
 // A client has the parts of a service that depend on the library.
 type client struct {
@@ -123,7 +132,7 @@ func (inst instance) run(ctx context.Context) error {
 	inst.stop, inst.grace = stop, grace
 
 	writes := inst.Result == inTopic || inst.Result == viaOutbox || inst.HasDeadLetters || inst.HasRetryTopic
-	if writes && inst.Result != inTransaction {
+	if writes && inst.Result != inTransaction && !inst.WritesBatches { // otherwise the consumer's client writes
 		write, closeWriter, err := clients[inst.Client].newWriter(inst)
 		if err != nil {
 			return err
