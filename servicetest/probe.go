@@ -90,7 +90,10 @@ func (s *suite) probeInvalid(probe subtest) {
 	s.t.Helper()
 	probe.rules.endsWithCrash = true // the first cluster has checked the stop
 	probe.play = func(b *testbed) {
-		defer func() { s.known = s.known.with(b) }()
+		defer func() {
+			s.known = s.known.with(b)
+			s.profile.requests.AddWrites(b.observer.Settings()) // the first cluster may have had no dead letter
+		}()
 		b.commitFirstOffsets()
 		b.input.Send(b.profile.backlog())
 		b.event("one instance had started, and nothing was disturbed")

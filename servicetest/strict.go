@@ -84,6 +84,9 @@ func cleanStop(b *testbed) {
 		b.input.SendToAllValid()
 		b.awaitResults()
 	}
+	if len(b.g.State().Members) > 1 && !b.service.ExactlyOnce {
+		b.t.Log("servicetest: cannot check for duplicates after a stop, because the members of the instance may repeat input while they join")
+	}
 }
 
 const (

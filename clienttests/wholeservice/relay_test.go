@@ -65,6 +65,7 @@ type relay struct {
 	changesKeys       bool // so that no two outputs have the same
 	writesTwice       bool
 	failsAtShutdown   bool
+	parksWeakly       bool // it writes the dead letters of invalid input with acks=1
 	parksOnlyAtFirst  bool // after a restart, it drops invalid input
 }
 
@@ -228,6 +229,11 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 			continue
 		case isInvalid && r.parksOnlyAtFirst && p.Incarnation() > 1:
 			continue
+		case isInvalid && r.parksWeakly:
+			if err := parkWeakly(p, in); err != nil {
+				return err
+			}
+			continue
 		case isInvalid:
 			if r.parksSlowly && string(in.Value) == "17" {
 				pause(ctx, 3*time.Second)
@@ -251,6 +257,15 @@ func (r relay) write(p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record
 		}
 	}
 	return nil
+}
+
+func parkWeakly(p *fakekafka.Process, in *kgo.Record) error {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(p.Addrs()...), kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	return cl.ProduceSync(p.Context(), &kgo.Record{Topic: "dead", Key: in.Key, Value: in.Value}).FirstErr()
 }
 
 type respondsOK struct{}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
@@ -83,6 +84,18 @@ func churnWithTLS(t *testing.T, s *servicetest.Service) {
 }
 
 func strict(_ *testing.T, s *servicetest.Service) { s.Strict = true }
+
+// invalidFirst makes the first input the only invalid one of a relay.
+func invalidFirst(_ *testing.T, s *servicetest.Service) {
+	input, output := s.Input, s.Output
+	s.Input = func(i int) fakekafka.Record { return input(max(7, 10*i+2)) }
+	s.Output = func(i int) []fakekafka.Record { return output(max(7, 10*i+2)) }
+}
+
+func strictWithInvalidFirst(t *testing.T, s *servicetest.Service) {
+	strict(t, s)
+	invalidFirst(t, s)
+}
 
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}, only: "Backlog|Trickle|ScaleOut"},
@@ -150,11 +163,19 @@ var runs = []run{
 		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.Skip = true, []string{"Acks", "NewGroup"} }},
 	{name: "exits at a lost write", relay: relay{exitsAtLostWrite: true}, only: "BrokenWrites"},
 	{name: "an HTTP status needs Strict", relay: relay{ignoresStatus: true}, only: "Faults"},
-	{name: "drops stale input", relay: relay{hasInvalid: true, dropsStale: true}, only: "BrokenWrites", want: []string{` 1 parked`},
-		change: func(_ *testing.T, s *servicetest.Service) { // the first input is the only invalid one
-			input, output := s.Input, s.Output
-			s.Input = func(i int) fakekafka.Record { return input(max(7, 10*i+2)) }
-			s.Output = func(i int) []fakekafka.Record { return output(max(7, 10*i+2)) }
+	{name: "drops stale input", relay: relay{hasInvalid: true, dropsStale: true}, only: "BrokenWrites", want: []string{` 1 parked`}, change: invalidFirst},
+	{name: "parks its first input with acks=all", relay: relay{hasInvalid: true}, change: strictWithInvalidFirst, only: "Acks"},
+	{name: "a clean stop of one member", change: strict, only: "CleanStop", not: `cannot check`},
+	{name: "a clean stop of two members", only: "CleanStop", want: []string{`cannot check for duplicates`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			s.Strict = true
+			withFunction(func(ctx context.Context, p *fakekafka.Process) error {
+				var members errgroup.Group
+				for range 2 {
+					members.Go(func() error { return relay{}.run(ctx, p) })
+				}
+				return members.Wait()
+			})(t, s)
 		}},
 	{name: "a resent write is a risk", relay: relay{resendsWrites: true}, only: "BrokenWrites", want: []string{`risk: .*duplicate output.*after the broker stored it`},
 		change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true }},
@@ -226,6 +247,8 @@ var runs = []run{
 		want: []string{`has a duplicate output, although its instance had finished it before a clean stop`}},
 	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`, `WaitLimit above 30s`}},
 	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1.*; use acks=all`}},
+	{name: "parks its first input with weak acks", relay: relay{hasInvalid: true, parksWeakly: true}, change: strictWithInvalidFirst, only: "Acks", fails: true,
+		want: []string{`writes to dead with acks=1.*; use acks=all`}},
 	{name: "compares no order", relay: relay{changesKeys: true}, change: strict, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
 
 	// A failure that loses nothing hides no loss.

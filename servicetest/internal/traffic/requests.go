@@ -54,6 +54,14 @@ type Settings struct {
 	WeakAcks   int16
 }
 
+// AddWrites adds the writes on another cluster.
+func (s *Settings) AddWrites(other Settings) {
+	s.HasWritten = s.HasWritten || other.HasWritten
+	if s.WeakTopic == "" {
+		s.WeakTopic, s.WeakAcks = other.WeakTopic, other.WeakAcks
+	}
+}
+
 func watch(k *fakekafka.Cluster, group string, c verdict.Contract) *Requests {
 	r := &Requests{
 		k: k, group: group, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{},
