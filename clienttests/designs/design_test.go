@@ -140,7 +140,8 @@ func (d design) with(bug loss) design {
 		}
 	case checksFirst, checksLast:
 		d.Batch, d.Workers = 20, 4
-		d.Brokers = 1 // the responses of several brokers race
+		// Several brokers would race to respond, and several members to write first.
+		d.Brokers, d.Consumers = 1, 1
 	}
 	return d
 }

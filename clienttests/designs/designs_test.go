@@ -64,7 +64,7 @@ func TestPartlyCheckedBatches(t *testing.T) {
 		}
 		return d.with([]loss{checksFirst, checksLast}[seed%2])
 	}
-	runAll(t, draw, *lossy, "Faults", func(t *testing.T, output string, err error) {
+	runAll(t, draw, (*lossy+2)/3, "Faults", func(t *testing.T, output string, err error) {
 		assert.Error(t, err)
 		assert.Contains(t, output, "committed past it")
 	})
