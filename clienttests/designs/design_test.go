@@ -101,10 +101,20 @@ func drawCorrect(seed int) design {
 		d.Lease = pick(r, 0, 5*time.Second)
 	case inTransaction:
 		d.Commit = afterEach
-	case inTopic:
-		d.WritesBatches = d.Client == franzGo && pick(r, false, true)
 	}
 	return d
+}
+
+// drawBatcher returns a correct design that writes batches. It is a draw of its own, so that the seeds
+// of drawCorrect and drawLossy keep their designs.
+func drawBatcher(seed int) design {
+	r := rand.New(rand.NewPCG(uint64(seed), 2))
+	for {
+		if d := drawCorrect(int(r.Int32())); d.Client == franzGo && d.Result == inTopic {
+			d.WritesBatches = true
+			return d
+		}
+	}
 }
 
 // drawLossy returns the design of a seed with a bug.
@@ -116,9 +126,6 @@ func drawLossy(seed int) design {
 	}
 	if d.Result != inTransaction && d.Client != kafkaGo { // a Reader reports no revocation
 		losses = append(losses, dropsAtRevoke)
-	}
-	if d.WritesBatches {
-		losses = append(losses, checksFirst, checksLast)
 	}
 	return d.with(pick(rand.New(rand.NewPCG(uint64(seed), 1)), losses...))
 }

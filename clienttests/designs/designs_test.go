@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"runtime"
@@ -55,15 +54,16 @@ func TestLossyDesigns(t *testing.T) {
 	assert.LessOrEqual(t, int(missed.Load()), *lossy/100, "designs whose loss was not found")
 }
 
+func TestFullyCheckedBatches(t *testing.T) {
+	runAll(t, drawBatcher, (*correct+11)/12, "Faults", func(t *testing.T, output string, err error) {
+		assert.NoError(t, err, output)
+		assert.Contains(t, output, "--- PASS: TestFullyCheckedBatches/Faults")
+	})
+}
+
 // The order of the partitions in a request of franz-go is random, and must not decide the verdict.
 func TestPartlyCheckedBatches(t *testing.T) {
-	draw := func(seed int) design {
-		d := drawCorrect(seed)
-		for r := rand.New(rand.NewPCG(uint64(seed), 2)); !d.WritesBatches; {
-			d = drawCorrect(r.Int())
-		}
-		return d.with([]loss{checksFirst, checksLast}[seed%2])
-	}
+	draw := func(seed int) design { return drawBatcher(seed).with([]loss{checksFirst, checksLast}[seed%2]) }
 	runAll(t, draw, (*lossy+2)/3, "Faults", func(t *testing.T, output string, err error) {
 		assert.Error(t, err)
 		assert.Contains(t, output, "committed past it")
