@@ -3,6 +3,7 @@ package servicetest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -62,6 +63,9 @@ func (f *faultSearch) repeatInReverse(ctx context.Context, c search.Config, r *s
 	f.order.isReversed.Store(true)
 	c.Faults = []schedule.Kind{schedule.RejectedPartition}
 	reversed, err := search.Run(ctx, c, quiet{})
+	if clean := new(search.CleanError); errors.As(err, &clean) { // a rare bug may show in any run
+		r.Failures = append(r.Failures, clean.Finding)
+	}
 	if err != nil || reversed.Inconclusive {
 		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because those runs did not finish")
 	}

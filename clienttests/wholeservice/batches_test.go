@@ -4,8 +4,11 @@ package wholeservice
 
 import (
 	"context"
+	"errors"
+	"sync/atomic"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -21,6 +24,26 @@ var batchRuns = []run{
 	lostBatch("checks the last result, and loses the highest partition", batcher{0, lastResult}),
 	{name: "replays the reverse order", only: "Faults", fails: true, change: batcher{1, firstResult}.replace,
 		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`committed past it`}},
+	{name: "fails in the second run without faults", only: "Faults", fails: true, panics: true, change: failsAfterRejection,
+		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`a rare panic`}},
+}
+
+// failsAfterRejection panics on each cluster after the first one that has rejected a write. In a replay,
+// the next cluster has the run without faults that precedes the reverse order.
+func failsAfterRejection(_ *testing.T, s *servicetest.Service) {
+	var wasRejected atomic.Bool
+	b := batcher{noticed: -1, check: func(results kgo.ProduceResults) error {
+		if errors.Is(results.FirstErr(), kerr.InvalidRecord) {
+			wasRejected.Store(true)
+		}
+		return results.FirstErr()
+	}}
+	s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+		if wasRejected.Load() {
+			return k.Go(name, func(context.Context, *fakekafka.Process) error { panic("a rare panic") })
+		}
+		return k.Go(name, b.run)
+	}
 }
 
 func lostBatch(name string, b batcher) run {
