@@ -81,7 +81,7 @@ func (c *rdScriptConsumer) prepareClose() error {
 	if !closeWithPendingEvent.applies(c.deployment) {
 		return nil
 	}
-	unsubscribes := !c.static && !unsubscribeWithCommit.applies(c.deployment)
+	unsubscribes := !c.static && !closeAfterUnsubscribe.applies(c.deployment)
 	if unsubscribes {
 		if err := c.client.Unsubscribe(); err != nil {
 			return err

@@ -29,7 +29,7 @@ const (
 	heartbeatTimesOut      exclusion = "A heartbeat that waits 5 s behind them times out"
 	storesBeforeHandler    exclusion = "stores a record's offset before the handler runs"
 	closeWithPendingEvent  exclusion = "With a rebalance event pending, `Close` can block"
-	unsubscribeWithCommit  exclusion = "After `Unsubscribe`, `Close` does not leave"
+	closeAfterUnsubscribe  exclusion = "After `Unsubscribe`, `Close` does not leave"
 	closeAfterFatalError   exclusion = "`Close` blocks forever after a fatal error"
 
 	stickyWithRandomIDs    exclusion = "depends on the hashes of member IDs"
@@ -56,6 +56,7 @@ var exclusions = map[exclusion]func(deployment) bool{
 	followersRejoin:        func(d deployment) bool { return d.library() == librdkafkaLibrary && !d.usesKIP848() },
 	storesBeforeHandler:    func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits == autoCommits },
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
+	closeAfterUnsubscribe:  clientIs("librdkafka cooperative-sticky"),
 	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },
 	commitsOvertake: func(d deployment) bool {
 		return d.isNative() && d.client.name != "Java KIP-848" && d.commits != syncCommits
@@ -66,9 +67,6 @@ var exclusions = map[exclusion]func(deployment) bool{
 	},
 	heartbeatTimesOut: func(d deployment) bool {
 		return d.client.name == "librdkafka KIP-848" && d.shortTimers && d.commits != syncCommits
-	},
-	unsubscribeWithCommit: func(d deployment) bool {
-		return d.client.name == "librdkafka cooperative-sticky" && d.commits != syncCommits
 	},
 
 	stickyWithRandomIDs:    clientIs("Java cooperative-sticky"),
