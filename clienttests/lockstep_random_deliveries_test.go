@@ -88,6 +88,9 @@ func (r *scriptRun) transact() {
 // compareBetweenSteps makes one of the comparisons that need a wait. Half of the time it makes none,
 // so that the next step follows AwaitStable at once.
 func (r *scriptRun) compareBetweenSteps() {
+	if fetchesLostPartition.applies(r.deployment) {
+		r.g.AwaitFetching(r.t)
+	}
 	switch r.random.IntN(4) {
 	case 0:
 		r.compareOwners()

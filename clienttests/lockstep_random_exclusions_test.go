@@ -2,6 +2,7 @@ package clienttests
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,7 @@ const (
 	neverIdle               exclusion = "needs a moment without a request in flight"
 
 	offsetFetchNotRepeated exclusion = "never reads a partition if the coordinator fails before"
+	fetchesLostPartition   exclusion = "can keep fetching a partition that it loses"
 	followersRejoin        exclusion = "followers also rejoin for a new partition"
 	commitsPileUp          exclusion = "slow commits pile up"
 	commitsOvertake        exclusion = "a newer one can overtake them"
@@ -58,6 +60,9 @@ var exclusions = map[exclusion]func(deployment) bool{
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
 	closeAfterUnsubscribe:  clientIs("librdkafka cooperative-sticky"),
 	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },
+	fetchesLostPartition: func(d deployment) bool {
+		return d.library() == librdkafkaLibrary && !d.ownIDs && slices.Max(d.sizes) > 1
+	},
 	commitsOvertake: func(d deployment) bool {
 		return d.isNative() && d.client.name != "Java KIP-848" && d.commits != syncCommits
 	},
