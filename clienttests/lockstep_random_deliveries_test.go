@@ -86,7 +86,7 @@ func (r *scriptRun) transact() {
 }
 
 // compareBetweenSteps makes one of the comparisons that need a wait. Half of the time it makes none,
-// so that the next step follows AwaitStable at once.
+// so that the next step follows AwaitStable at once, unless fetchesLostPartition applies.
 func (r *scriptRun) compareBetweenSteps() {
 	if fetchesLostPartition.applies(r.deployment) {
 		r.g.AwaitFetching(r.t)
