@@ -20,7 +20,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105181146-546e979356e7
+	github.com/fakekafka/fakekafka v0.0.0-20270105192121-3294d09ceacf
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
