@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -106,15 +107,17 @@ public final class Story {
     private static void consume(String addr, String topic, String group, int members, int n) throws Exception {
         PrintWriter out = new PrintWriter(new BufferedWriter(new OutputStreamWriter(System.out, StandardCharsets.US_ASCII)));
         AtomicInteger left = new AtomicInteger(n);
+        Phaser committed = new Phaser(members);
         ExecutorService threads = Executors.newFixedThreadPool(members);
         List<Future<?>> running = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             int member = i;
             running.add(threads.submit(() -> {
                 try {
-                    member(addr, topic, group, member, left, out);
+                    member(addr, topic, group, member, left, committed, out);
                 } catch (RuntimeException e) {
                     left.set(0);
+                    committed.forceTermination();
                     throw e;
                 }
             }));
@@ -126,7 +129,7 @@ public final class Story {
         out.flush();
     }
 
-    private static void member(String addr, String topic, String group, int member, AtomicInteger left, PrintWriter out) {
+    private static void member(String addr, String topic, String group, int member, AtomicInteger left, Phaser committed, PrintWriter out) {
         Map<String, Object> conf = Map.of("bootstrap.servers", addr, "group.id", group, "auto.offset.reset", "earliest");
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(conf, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));
@@ -145,6 +148,8 @@ public final class Story {
                 }
             }
             consumer.commitSync();
+            // A leave starts a rebalance, during which the client rejects the other member's commit.
+            committed.arriveAndAwaitAdvance();
         }
     }
 

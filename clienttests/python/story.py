@@ -37,6 +37,7 @@ def produce(addr, topic, codec):
 
 def consume(addr, topic, group, members, n):
     left, lock, done, failed = int(n), threading.Lock(), threading.Event(), []
+    committed = threading.Barrier(int(members))
 
     def member(i):
         nonlocal left
@@ -58,9 +59,12 @@ def consume(addr, topic, group, members, n):
                     if left <= 0:
                         done.set()
             consumer.commit()
+            # A leave starts a rebalance, during which the client rejects the other member's commit.
+            committed.wait()
         except BaseException as e:
             failed.append(e)
             done.set()
+            committed.abort()
         finally:
             consumer.close()
 
