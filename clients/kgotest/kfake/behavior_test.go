@@ -823,6 +823,9 @@ func TestIdleMemberGetsNoRecordThroughANewFault(t *testing.T) {
 				return func() { ended.Store(true) }
 			},
 		} {
+			if key == kmsg.ShareFetch && name == "Control" {
+				continue // see TestNewControlEditsTheNextShareFetch
+			}
 			t.Run(key.Name()+name, func(t *testing.T) {
 				run(t, func(t *testing.T, r rig) {
 					r.SetGroupConfigs("g", map[string]string{"share.auto.offset.reset": "earliest"})

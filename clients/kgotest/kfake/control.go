@@ -82,8 +82,8 @@ func (c *Cluster) Control(fn func(kmsg.Request) (kmsg.Response, error, bool)) {
 //   - an error and true: the connection is closed.
 //   - nil, nil and true: the client gets no response, and the connection stays open.
 //
-// A fetch that is already waiting reaches fn when its wait ends. An edit of a ShareFetch then has
-// no effect.
+// A Fetch that is already waiting reaches fn when its wait ends. Unlike in kfake, a waiting
+// ShareFetch does not, and may deliver records. [Cluster.Fault] does stop it.
 //
 // A function that returns true is removed, unless it has called [Cluster.KeepControl]. Functions for
 // the request's key run first, then those for every key, each in the order of their addition.
@@ -97,7 +97,9 @@ func (c *Cluster) ControlKey(key int16, fn func(kmsg.Request) (kmsg.Response, er
 	c.intercept()
 	c.controls.mu.Lock()
 	defer c.controls.mu.Unlock()
-	c.controls.list = append(c.controls.list, &control{key: key, fn: fn, newcomer: arrive()})
+	ctl := &control{key: key, fn: fn, newcomer: arrive()}
+	ctl.skipsShareFetch = true
+	c.controls.list = append(c.controls.list, ctl)
 }
 
 // KeepControl keeps the running control function from being removed when it handles a request, now

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +54,37 @@ func TestFaultOfAnAcknowledgementSkipsAWaitingFetch(t *testing.T) {
 		cl.PollFetches(t.Context()).Records()[0].Ack(kgo.AckAccept)
 		fails(t, <-acknowledged, kerr.InvalidRecordState)
 		equal(t, h.Hits(), 1)
+	})
+}
+
+// kfake passes a waiting ShareFetch to a new function. Here its edit would be lost, so the function
+// gets the next request, as released tests expect.
+func TestNewControlEditsTheNextShareFetch(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		r.SetGroupConfigs("g", map[string]string{"share.auto.offset.reset": "earliest"})
+		cl := r.client(kgo.ShareGroup("g"), kgo.ConsumeTopics("t"))
+		poll := func() int {
+			ctx, cancel := context.WithTimeout(t.Context(), 7200*time.Millisecond)
+			defer cancel()
+			return cl.PollFetches(ctx).NumRecords()
+		}
+		var rejected atomic.Int32
+		r.Fakekafka().On(fakekafka.ShareFetch).Observe(func(call *fakekafka.Call) {
+			if call.Response.(*kmsg.ShareFetchResponse).ErrorCode == kerr.InvalidShareSessionEpoch.Code {
+				rejected.Add(1)
+			}
+		})
+		equal(t, poll(), 0)
+
+		r.ControlKey(int16(kmsg.ShareFetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			r.DropControl()
+			req.(*kmsg.ShareFetchRequest).ShareSessionEpoch = 9999
+			return nil, nil, false
+		})
+		r.produce(produceRequest("t", "k", time.Now(), 0))
+		equal(t, poll(), 1)
+		poll()
+		equal(t, rejected.Load(), 1)
 	})
 }
 

@@ -15,11 +15,18 @@ import (
 type newcomer struct {
 	addedAfter uint64   // the ID of the latest call at that time
 	met        []uint64 // the IDs up to addedAfter of the calls that it has seen since
+
+	// skipsShareFetch is set for a control function. The broker has applied the acknowledgements and the
+	// session epoch of a waiting ShareFetch, so the function's edit would be lost.
+	skipsShareFetch bool
 }
 
 func arrive() newcomer { return newcomer{addedAfter: kfakehooks.LatestCallID()} }
 
 func (n *newcomer) hasMissed(call *fakekafka.Call) bool {
+	if n.skipsShareFetch && call.API == fakekafka.ShareFetch {
+		return false
+	}
 	return call.ID <= n.addedAfter && !slices.Contains(n.met, call.ID)
 }
 
