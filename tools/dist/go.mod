@@ -20,7 +20,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105192121-3294d09ceacf
+	github.com/fakekafka/fakekafka v0.0.0-20270105200833-8512f68d898b
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
