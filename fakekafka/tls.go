@@ -24,8 +24,8 @@ func TLS(config *tls.Config) Option {
 
 // MutualTLS makes the brokers serve TLS and require a client certificate, from the generated CA or
 // from the ClientCAs given to [TLS]. Without SASL, the certificate's subject is the client's
-// principal, such as "User:CN=alice". A ClientAuth given to [TLS] decides only whether the
-// certificate is verified.
+// principal, such as "User:CN=alice". A ClientAuth given to [TLS] takes precedence, even if it makes
+// the certificate optional.
 func MutualTLS() Option {
 	return embeddedOnly("MutualTLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true }))
 }

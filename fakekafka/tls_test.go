@@ -23,23 +23,20 @@ func ownCertificate(t *testing.T) (server, client *tls.Config) {
 	return store.ServerConfig(certs.Identity{}, tls.NoClientCert), store.ClientConfig()
 }
 
-func TestMutualTLSOverridesAnOptionalCertificate(t *testing.T) {
+func TestOptionalCertificateTakesPrecedenceOverMutualTLS(t *testing.T) {
 	t.Parallel()
 	for _, auth := range []tls.ClientAuthType{tls.RequestClientCert, tls.VerifyClientCertIfGiven} {
-		own, client := ownCertificate(t)
+		own, anonymous := ownCertificate(t)
 		own.ClientAuth = auth
-		client.MaxVersion = tls.VersionTLS12 // in TLS 1.3, the client's handshake ends before the rejection
 		for _, server := range []*tls.Config{own, perClient(own)} {
-			optional := fakekafka.Start(t, fakekafka.TLS(server))
-			require.NoError(t, dialRaw(t, optional, "app").withTLS(client.Clone()))
-
 			k := fakekafka.Start(t, fakekafka.TLS(server), fakekafka.MutualTLS())
-			require.Error(t, dialRaw(t, k, "app").withTLS(client.Clone()), auth)
-			identified := k.ClientTLS()
-			identified.RootCAs = client.RootCAs
-			r := dialRaw(t, k, "app")
-			require.NoError(t, r.withTLS(identified))
-			require.Equal(t, "CN=client", r.principal())
+			identified := k.ClientTLSFor("alice")
+			identified.RootCAs = anonymous.RootCAs
+			for principal, client := range map[string]*tls.Config{"ANONYMOUS": anonymous, "CN=alice": identified} {
+				r := dialRaw(t, k, "app")
+				require.NoError(t, r.withTLS(client))
+				require.Equal(t, principal, r.principal(), auth)
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package authn
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -29,7 +30,7 @@ type Policy struct {
 	certs      *certs.Store
 	identity   certs.Identity
 	configured tls.ClientAuthType // by MutualTLS or ssl.client.auth
-	clientAuth tls.ClientAuthType // configured, combined with the user's tls.Config
+	clientAuth tls.ClientAuthType // that of the user's tls.Config, or else configured
 	versions   []uint16           // empty: Go's defaults
 	rules      certs.Rules
 }
@@ -54,7 +55,7 @@ func (p *Policy) configureTLS(r *Realm, o Options, s settings) (err error) {
 	}
 	p.clientAuth = p.configured
 	if o.TLSConfig != nil {
-		p.clientAuth = certs.ClientAuth(o.TLSConfig.ClientAuth, p.configured)
+		p.clientAuth = cmp.Or(o.TLSConfig.ClientAuth, p.configured)
 	}
 	asksForCertificate := given == "required" || given == "requested"
 	if asksForCertificate && p.clientAuth == tls.NoClientCert { // only for lack of the prefix

@@ -175,22 +175,8 @@ func (s *Store) complete(given *tls.Config, id Identity, auth tls.ClientAuthType
 	if len(versions) > 0 {
 		c.MinVersion, c.MaxVersion = slices.Min(versions), slices.Max(versions)
 	}
-	c.ClientAuth = ClientAuth(c.ClientAuth, auth)
+	c.ClientAuth = cmp.Or(c.ClientAuth, auth)
 	return c
-}
-
-// ClientAuth combines the mode of a user's configuration with that of a listener. The listener can
-// require a certificate, but the user's mode decides whether it is verified.
-func ClientAuth(own, listener tls.ClientAuthType) tls.ClientAuthType {
-	if listener == tls.RequireAndVerifyClientCert {
-		switch own {
-		case tls.RequestClientCert:
-			return tls.RequireAnyClientCert
-		case tls.VerifyClientCertIfGiven:
-			return listener
-		}
-	}
-	return cmp.Or(own, listener)
 }
 
 // withCA returns a copy of pool, which may be nil, with the generated CA.
