@@ -1,7 +1,11 @@
 package fakekafka_test
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,6 +41,26 @@ func TestOptionalCertificateTakesPrecedenceOverMutualTLS(t *testing.T) {
 				require.NoError(t, r.withTLS(client))
 				require.Equal(t, principal, r.principal(), auth)
 			}
+		}
+	}
+}
+
+// Go's client sends no certificate if the server lists CAs and the issuer is not among them.
+func TestUnverifiedCertificateCanHaveAnyIssuer(t *testing.T) {
+	t.Parallel()
+	public, key, err := ed25519.GenerateKey(rand.Reader)
+	require.NoError(t, err)
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: "alice"}}
+	selfSigned, err := x509.CreateCertificate(rand.Reader, template, template, public, key)
+	require.NoError(t, err)
+	for _, auth := range []tls.ClientAuthType{tls.RequestClientCert, tls.RequireAnyClientCert} {
+		own, client := ownCertificate(t)
+		own.ClientAuth = auth
+		client.Certificates = []tls.Certificate{{Certificate: [][]byte{selfSigned}, PrivateKey: key}}
+		for _, server := range []*tls.Config{perClient(own), own} {
+			r := dialRaw(t, fakekafka.Start(t, fakekafka.TLS(server), fakekafka.MutualTLS()), "app")
+			require.NoError(t, r.withTLS(client))
+			require.Equal(t, "CN=alice", r.principal(), auth)
 		}
 	}
 }

@@ -142,7 +142,7 @@ func (s *Store) Trust(id Identity) error {
 func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...uint16) *tls.Config {
 	c := s.complete(s.base, id, auth, versions)
 	if c.ClientAuth != tls.NoClientCert {
-		c.ClientCAs = s.withCA(cmp.Or(id.ClientCAs, c.ClientCAs))
+		c.ClientCAs = s.withCA(cmp.Or(id.ClientCAs, c.ClientCAs), c.ClientAuth)
 	}
 	if get := c.GetConfigForClient; get != nil {
 		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
@@ -157,7 +157,7 @@ func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...u
 			if given.ClientAuth == tls.NoClientCert {
 				own.ClientAuth, own.ClientCAs = c.ClientAuth, c.ClientCAs
 			} else if auth != tls.NoClientCert {
-				own.ClientCAs = s.withCA(own.ClientCAs)
+				own.ClientCAs = s.withCA(own.ClientCAs, own.ClientAuth)
 			}
 			return own, nil
 		}
@@ -179,8 +179,12 @@ func (s *Store) complete(given *tls.Config, id Identity, auth tls.ClientAuthType
 	return c
 }
 
-// withCA returns a copy of pool, which may be nil, with the generated CA.
-func (s *Store) withCA(pool *x509.CertPool) *x509.CertPool {
+// withCA returns a copy of pool with the generated CA. A nil pool stays nil if auth does not verify
+// certificates, because a client withholds one whose issuer the server does not list.
+func (s *Store) withCA(pool *x509.CertPool, auth tls.ClientAuthType) *x509.CertPool {
+	if verifies := auth >= tls.VerifyClientCertIfGiven; pool == nil && !verifies {
+		return nil
+	}
 	pool = cmp.Or(pool, x509.NewCertPool()).Clone()
 	pool.AddCert(s.ca.Leaf)
 	return pool
