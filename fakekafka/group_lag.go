@@ -75,8 +75,8 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 // short.
 //
 // In a classic group, the wait does not cover a new topic that matches a regex until the client has
-// noticed it. On a real cluster, that applies to every group unless the handles created the topic.
-// Call [Group.AwaitOwner] for that topic first.
+// noticed it. On a real cluster, that applies to every group unless the handles created the topic and
+// the cluster has no authorizer. Call [Group.AwaitOwner] for that topic first.
 func (g *Group) AwaitLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.await(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })

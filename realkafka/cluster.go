@@ -42,6 +42,8 @@ type cluster struct {
 	altering sync.Mutex
 	// consumerGroups is whether the brokers know KIP-848.
 	consumerGroups bool
+	// mayHaveACLs returns the result of askForAuthorizer, which it calls at most once.
+	mayHaveACLs func() bool
 
 	mu      sync.Mutex
 	created map[string]creation // by topic name
@@ -58,6 +60,7 @@ func connect(seeds []string, opts []kgo.Opt) (*cluster, error) {
 		return nil, fmt.Errorf("%s=%s: %w", EnvBootstrap, strings.Join(seeds, ","), err)
 	}
 	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string]creation{}}
+	c.mayHaveACLs = sync.OnceValue(c.askForAuthorizer)
 	var resp *kmsg.MetadataResponse
 	err = c.retry(func(ctx context.Context) error {
 		versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, client)
@@ -144,8 +147,8 @@ func (c *cluster) CheckOpen() error {
 	return nil
 }
 
-// CreatedTopics returns the sorted topics that this connection has created and not deleted.
-func (c *cluster) CreatedTopics() []string {
+// createdTopics returns the sorted topics that this connection has created and not deleted.
+func (c *cluster) createdTopics() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Sorted(maps.Keys(c.created))
@@ -153,7 +156,7 @@ func (c *cluster) CreatedTopics() []string {
 
 // DeleteTopics gives up once the cluster is unreachable, so that it waits for only one timeout.
 func (c *cluster) DeleteTopics(prefix string) (err error) {
-	topics := slices.DeleteFunc(c.CreatedTopics(), func(topic string) bool { return !strings.HasPrefix(topic, prefix) })
+	topics := slices.DeleteFunc(c.createdTopics(), func(topic string) bool { return !strings.HasPrefix(topic, prefix) })
 	for i, topic := range topics {
 		failure := c.DeleteTopicNow(topic)
 		err = errors.Join(err, failure)

@@ -77,6 +77,30 @@ func (c *cluster) UnsupportedGroup(id string) (kind string, hasMembers bool) {
 	return kind, hasMembers
 }
 
+// VisibleTopics returns the sorted topics that this connection has created, unless ACLs may hide
+// them from a group.
+func (c *cluster) VisibleTopics() []string {
+	if c.mayHaveACLs() {
+		return nil
+	}
+	return c.createdTopics()
+}
+
+// askForAuthorizer returns true unless the cluster responds that it has no authorizer.
+func (c *cluster) askForAuthorizer() bool {
+	req := kmsg.NewPtrDescribeACLsRequest()
+	req.ResourceType, req.ResourcePatternType = kmsg.ACLResourceTypeCluster, kmsg.ACLResourcePatternTypeAny
+	req.Operation, req.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
+	err := c.retry(func(ctx context.Context) error {
+		resp, err := req.RequestWith(ctx, c.client)
+		if err != nil {
+			return err
+		}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
+	return !errors.Is(err, kerr.SecurityDisabled)
+}
+
 func (c *cluster) classicGroup(ctx context.Context, id string) (groups.State, error) {
 	described, err := c.admin.DescribeGroups(ctx, id)
 	g := described[id]

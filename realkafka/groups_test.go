@@ -57,3 +57,15 @@ func TestLagCoversAnUnassignedTopicOfARegex(t *testing.T) {
 	require.NoError(t, k.Topic("orders-2").Delete())
 	g.RequireLag(t, 0)
 }
+
+// Kafka never assigns a topic that ACLs hide from the group's members.
+func TestLagOmitsAnUnassignedTopicThatACLsMayHide(t *testing.T) {
+	remote, k := faulty(t, fk.Topic("orders-1", 1), fk.SuperUsers("ANONYMOUS"))
+	member := remote.Join("g", fk.Member{Protocol: fk.Consumer, Regex: "orders-.*"})
+	g := k.Group("g")
+	g.AwaitBalanced(t)
+	require.NoError(t, member.FallSilent())
+	require.NoError(t, k.Topic("orders-2").Create(1))
+	require.NoError(t, k.Topic("orders-2").Produce(fk.V("a")))
+	g.RequireLag(t, 0)
+}

@@ -93,11 +93,11 @@ func UnsupportedGroup(b Backend, id string) (kind string, hasMembers bool) {
 	return "", false
 }
 
-// CreatedTopics returns the topics that the handles have created on a real cluster. It returns nil
-// for the embedded broker and for older releases of realkafka.
-func CreatedTopics(b Backend) []string {
-	if b, ok := b.(interface{ CreatedTopics() []string }); ok {
-		return b.CreatedTopics()
+// VisibleTopics returns the topics that the handles have created on a real cluster, unless ACLs may
+// hide them from a group. It returns nil for the embedded broker and for older releases of realkafka.
+func VisibleTopics(b Backend) []string {
+	if b, ok := b.(interface{ VisibleTopics() []string }); ok {
+		return b.VisibleTopics()
 	}
 	return nil
 }

@@ -36,14 +36,14 @@ func (p *patterns) match(pattern, topic string) bool {
 }
 
 // matching returns the topics that a pattern matches now. On a real cluster it considers only the
-// test's own topics, because ACLs may hide others from the group.
+// test's own topics, and none if ACLs may hide them from the group.
 func (c *Checker) matching(pattern string) []string {
 	if pattern == "" {
 		return nil
 	}
 	differs := func(topic string) bool { return !c.patterns.match(pattern, topic) }
 	if c.broker == nil {
-		return slices.DeleteFunc(backend.CreatedTopics(c.b), differs)
+		return slices.DeleteFunc(backend.VisibleTopics(c.b), differs)
 	}
 	p, meta := &c.patterns, c.broker.Meta.Load()
 	if p.matched == nil || p.version != meta.Version {
