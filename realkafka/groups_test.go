@@ -69,3 +69,9 @@ func TestLagOmitsAnUnassignedTopicThatACLsMayHide(t *testing.T) {
 	require.NoError(t, k.Topic("orders-2").Produce(fk.V("a")))
 	g.RequireLag(t, 0)
 }
+
+func TestStableListsGroupsOncePerPoll(t *testing.T) {
+	remote, k := faulty(t)
+	k.Group("absent").AwaitStable(t, 0)
+	require.Equal(t, 1, remote.Requests(fk.ListGroups).Count())
+}

@@ -72,16 +72,22 @@ func (c *Checker) wakeAt(at time.Time) {
 
 // Absence says why a group has no state.
 func Absence(b backend.Backend, id string) string {
+	_, why := absence(b, id)
+	return why
+}
+
+// absence is like Absence, and also reports whether the group is known to have no members.
+func absence(b backend.Backend, id string) (isEmpty bool, why string) {
 	if b.Unled(id) {
-		return "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
+		return false, "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
 	}
 	switch kind, hasMembers := backend.UnsupportedGroup(b, id); {
 	case hasMembers:
-		return "a " + kind + " group with members; fakekafka cannot check such a group on a real cluster"
+		return false, "a " + kind + " group with members; fakekafka cannot check such a group on a real cluster"
 	case kind != "":
-		return "an empty " + kind + " group; fakekafka cannot check such a group on a real cluster"
+		return true, "an empty " + kind + " group; fakekafka cannot check such a group on a real cluster"
 	}
-	return "no such group"
+	return true, "no such group"
 }
 
 // group is a snapshot of a group that exists.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
@@ -23,8 +22,8 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	g, ok := c.group(id)
 	switch {
 	case !ok:
-		_, hasMembers := backend.UnsupportedGroup(c.b, id)
-		ok, saw = n == 0 && !hasMembers && !c.b.Unled(id), Absence(c.b, id)
+		isEmpty, why := absence(c.b, id)
+		ok, saw = n == 0 && isEmpty, why
 	case len(g.Members) != n:
 		ok, saw = false, g.summary()
 	case n > 0:
