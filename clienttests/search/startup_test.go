@@ -4,6 +4,7 @@ package search
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"testing"
 
@@ -79,4 +80,53 @@ func TestCallThatFollowsTheStartupGetsTheBudgetLast(t *testing.T) {
 	r := explore.Search(t, s)
 	require.Len(t, r.Failures, 1, r)
 	require.Equal(t, "http-error:worker/External/api+POST+%2Fevents#1", r.Failures[0].Schedule.String())
+}
+
+func TestHTTPErrorAfterTheStartupIsCombinedWithOtherFaults(t *testing.T) {
+	t.Parallel()
+	search := func(afterRetry error) *explore.Report {
+		s := relay(func(ctx context.Context, p *fakekafka.Process) error {
+			api := &http.Client{Transport: external.RoundTripper(p, "api", new(eventStore))}
+			logIn := func() bool {
+				resp, err := api.Post("http://api/token", "", nil)
+				if err != nil {
+					return false
+				}
+				resp.Body.Close()
+				return resp.StatusCode == http.StatusOK
+			}
+			logIn()
+			return batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+				if len(records) == 0 {
+					return nil
+				}
+				isLoggedIn := logIn()
+				if !isLoggedIn {
+					isLoggedIn = logIn()
+				}
+				switch {
+				case isLoggedIn:
+				case afterRetry != nil:
+					return afterRetry
+				default:
+					return cl.CommitRecords(ctx, records...) // the bug
+				}
+				for _, r := range records {
+					if err := forward(p, cl, r); err != nil {
+						return err
+					}
+				}
+				return cl.CommitRecords(ctx, records...)
+			}, kgo.DisableAutoCommit())(ctx, p)
+		}, fakekafka.InMemoryNetwork())
+		s.Faults, s.CoreOnly = []explore.Kind{explore.HTTPError}, false
+		return explore.Search(t, s)
+	}
+	r := search(nil)
+	require.Len(t, r.Failures, 1, r)
+	const call = "http-error:worker/External/api+POST+%2Ftoken"
+	require.Equal(t, call+"#2,"+call+"#3", r.Failures[0].Schedule.String())
+
+	r = search(errors.New("cannot log in"))
+	require.Empty(t, r.Failures, r)
 }

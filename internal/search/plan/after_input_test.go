@@ -56,7 +56,8 @@ func TestCoreAddsTheFirstEffectAfterTheInput(t *testing.T) {
 
 func TestCallAfterTheInputGetsHTTPErrorAndLateInput(t *testing.T) {
 	p := planOf(Options{Faults: []schedule.Kind{schedule.DropConnection, schedule.HTTPError}}, false, callVisits("x F x x"))
-	require.Equal(t, "[http-error:w/External/x#1 http-error:w/External/x#2]", fmt.Sprint(p.Optional))
+	require.Equal(t, "[http-error:w/External/x#1]", fmt.Sprint(p.Optional))
+	require.Equal(t, "[drop-connection:w/External/x#2 http-error:w/External/x#2]", fmt.Sprint(p.AfterInput))
 	require.Contains(t, fmt.Sprint(p.WithLateInput()), "drop-connection:w/External/x#2,late-input")
 	require.Len(t, p.WithLateInput(), 4)
 }

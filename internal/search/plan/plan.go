@@ -81,6 +81,7 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	p.planCore()
 	p.planRestartsAfterGaps()
 	p.addClasses(&p.tiers.AfterInput, p.tiers.afterInput)
+	p.addHTTPErrors(&p.tiers.AfterInput, p.tiers.afterInput)
 	p.planOptional()
 	p.planRemaining()
 	p.orderRemaining()
@@ -192,12 +193,16 @@ func (p *planner) planRestartsAfterGaps() {
 	}
 }
 
-func (p *planner) planOptional() {
-	for _, v := range slices.Concat(p.writes, p.reads, p.tiers.afterInput) {
+func (p *planner) addHTTPErrors(tier *[]schedule.Schedule, visits []schedule.Visit) {
+	for _, v := range visits {
 		if p.allows(schedule.HTTPError, v) || (v.HTTP && p.Command && p.hasDefaults()) {
-			p.add(&p.tiers.Optional, schedule.HTTPError, v)
+			p.add(tier, schedule.HTTPError, v)
 		}
 	}
+}
+
+func (p *planner) planOptional() {
+	p.addHTTPErrors(&p.tiers.Optional, slices.Concat(p.writes, p.reads))
 	for _, v := range p.extraExchanges {
 		if p.allows(schedule.DropConnection, v) {
 			p.add(&p.tiers.Optional, schedule.DropConnection, v)
