@@ -106,7 +106,8 @@ func (r *Run) Finish(*inject.Run) {
 	}
 	out := r.readOutput(r.learning())
 	r.mu.Lock()
-	r.output.records, r.output.inputs = out.records, out.inputs
+	out.pace = r.output.pace // awaitEnd has set it
+	r.output = out
 	r.mu.Unlock()
 	if r.confirmed {
 		r.judge(out)

@@ -13,14 +13,22 @@ import (
 type output struct {
 	records promise.Topics // committed
 	inputs  promise.Topics // the topics that have no promise and that no process or share group has written to
-	pace    pace
+	// payloads has the result of promise.DecodePayloads for the records of the dead-letter topics.
+	payloads map[place][][]byte
+	pace     pace
+}
+
+// place is an index into the records of a topic.
+type place struct {
+	topic string
+	index int
 }
 
 // letters returns the records of some dead-letter topics.
-func (o output) letters(topics []string) (all []fakekafka.Record) {
+func (o output) letters(topics []string) (all []promise.Letter) {
 	for _, topic := range topics {
-		for _, r := range o.records[topic] {
-			all = append(all, promise.WithSource(r, o.records))
+		for i, r := range o.records[topic] {
+			all = append(all, promise.Letter{Record: promise.WithSource(r, o.records), Decoded: o.payloads[place{topic, i}]})
 		}
 	}
 	return all
@@ -29,18 +37,20 @@ func (o output) letters(topics []string) (all []fakekafka.Record) {
 // readOutput reads the topics of the promises. It reads the others if all is set, or if dead letters
 // may refer to them.
 func (r *Run) readOutput(all bool) output {
-	out, k := output{records: promise.Topics{}, inputs: promise.Topics{}}, r.in.Cluster()
+	out, k := output{records: promise.Topics{}, inputs: promise.Topics{}, payloads: map[place][][]byte{}}, r.in.Cluster()
+	registry := core.Of(k).Registry()
 	all = all || slices.ContainsFunc(r.promises, func(p Promise) bool { return p.DeadLetter != "" })
 	for _, topic := range k.Topics() {
 		name, promised := topic.Name, slices.Contains(r.topics, topic.Name)
 		if !promised && (!all || len(r.promises) == 0 || topic.Internal || name == schemas.Topic) {
 			continue
 		}
-		decode := promise.Decoded
+		out.records[name] = promise.Decoded(registry, k.Topic(name).ReadCommitted().Records())
 		if slices.ContainsFunc(r.promises, func(p Promise) bool { return slices.Contains(p.deadLetters(), name) }) {
-			decode = promise.DecodedLetters
+			for i, letter := range out.records[name] {
+				out.payloads[place{name, i}] = promise.DecodePayloads(registry, letter)
+			}
 		}
-		out.records[name] = decode(core.Of(k).Registry(), k.Topic(name).ReadCommitted().Records())
 		if !promised && !r.in.Used(fakekafka.Produce, name) && !slices.ContainsFunc(out.records[name], promise.IsShareLetter) {
 			out.inputs[name] = out.records[name]
 		}

@@ -1,8 +1,6 @@
 package promise
 
 import (
-	"slices"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -11,34 +9,23 @@ import (
 // same fields.
 const typeHeader = "(schema type)"
 
-// payloadHeader carries the JSON form of an encoded value that a dead letter encloses.
-const payloadHeader = "(decoded payload)"
-
-// DecodedLetters is Decoded for dead letters. It also decodes the values that they enclose, so that
-// Payloads can return them when the registry has stopped.
-func DecodedLetters(registry schemas.Registry, letters []fakekafka.Record) []fakekafka.Record {
+// DecodePayloads returns the JSON form of the encoded values that a dead letter encloses. The registry
+// may be nil.
+func DecodePayloads(registry schemas.Registry, letter fakekafka.Record) (values [][]byte) {
 	if registry == nil {
-		return letters
+		return nil
 	}
-	for i, letter := range Decoded(registry, letters) {
-		var found []fakekafka.Header
-		for _, part := range Payloads(letter) {
-			// The schema ID is in the value's prefix, or in a header that the application has copied.
-			_, value := schemas.DecodeRecord(registry, nil, part.Value, part.Headers)
-			if value == nil || value.Err != nil {
-				_, value = schemas.DecodeRecord(registry, nil, part.Value, letter.Headers)
-			}
-			if value != nil && value.Err == nil {
-				found = append(found, fakekafka.Header{Key: payloadHeader, Value: value.JSON})
-			}
+	for _, part := range (Letter{Record: letter}).Payloads() {
+		// The schema ID is in the value's prefix, or in a header that the application has copied.
+		_, value := schemas.DecodeRecord(registry, nil, part.Value, part.Headers)
+		if value == nil || value.Err != nil {
+			_, value = schemas.DecodeRecord(registry, nil, part.Value, letter.Headers)
 		}
-		at := len(letter.Headers)
-		if typeOf(letter) != "" { // that header must stay the last one
-			at--
+		if value != nil && value.Err == nil {
+			values = append(values, value.JSON)
 		}
-		letters[i].Headers = slices.Insert(letter.Headers, at, found...)
 	}
-	return letters
+	return values
 }
 
 // typeOf returns the name of a decoded value's type, or "".

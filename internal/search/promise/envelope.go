@@ -17,10 +17,17 @@ import (
 // maxParts bounds the parts of one envelope that are compared.
 const maxParts = 256
 
-// Payloads returns the records that a dead letter with a JSON value may enclose: one for each
-// object, array and string in it, and for the bytes that a string may stand for. It adds those that
-// DecodedLetters has found. They have the letter's key.
-func Payloads(letter fakekafka.Record) (all []fakekafka.Record) {
+// Letter is a record of a dead-letter topic.
+type Letter struct {
+	fakekafka.Record
+	// Decoded is the result of DecodePayloads. The registry may have stopped when a letter is matched.
+	Decoded [][]byte
+}
+
+// Payloads returns the records that a letter with a JSON value may enclose: one for each object, array
+// and string in it, for the bytes that a string may stand for, and for each decoded value. They have
+// the letter's key.
+func (letter Letter) Payloads() (all []fakekafka.Record) {
 	add := func(value []byte) { all = append(all, fakekafka.Record{Key: letter.Key, Value: value}) }
 	root, _ := parseJSON(letter.Value)
 	parts := 0
@@ -37,10 +44,8 @@ func Payloads(letter fakekafka.Record) (all []fakekafka.Record) {
 			queue = append(queue, children(queue[0])...)
 		}
 	}
-	for _, h := range letter.Headers {
-		if h.Key == payloadHeader {
-			add(h.Value)
-		}
+	for _, value := range letter.Decoded {
+		add(value)
 	}
 	return all
 }

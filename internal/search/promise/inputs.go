@@ -48,12 +48,12 @@ func (x *Inputs) Add(r fakekafka.Record) {
 // Find returns the inputs that a letter equals, or else those that it encloses. Each element of the
 // result has the indexes of inputs with one value. There are several elements if an envelope has
 // the values of several inputs, and its key does not single one of them out.
-func (x *Inputs) Find(letter fakekafka.Record) (found [][]int) {
-	if equal, _ := x.equalTo(letter, letter.Key == nil); len(equal) > 0 {
+func (x *Inputs) Find(letter Letter) (found [][]int) {
+	if equal, _ := x.equalTo(letter.Record, letter.Key == nil); len(equal) > 0 {
 		return [][]int{equal}
 	}
 	var withKey [][]int
-	for _, part := range Payloads(letter) {
+	for _, part := range letter.Payloads() {
 		equal, hasKey := x.equalTo(part, true)
 		if len(equal) == 0 || slices.ContainsFunc(found, func(known []int) bool { return known[0] == equal[0] }) {
 			continue

@@ -75,9 +75,9 @@ type origin struct {
 }
 
 // originOf tries the input before the output, and the whole letter before its parts.
-func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fakekafka.Record) origin {
+func (d *DeadLetters) originOf(letter Letter, inputs map[position]fakekafka.Record) origin {
 	o, found := d.input(d.inputs.Find(letter))
-	for _, at := range positions(letter) {
+	for _, at := range positions(letter.Record) {
 		if r, ok := inputs[at]; ok && (!found || o.name == content(r)) {
 			equal, _ := d.inputs.equalTo(r, false)
 			o, found = d.input([][]int{equal})
@@ -88,13 +88,13 @@ func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fake
 			break
 		}
 	}
-	for _, candidates := range [][]fakekafka.Record{Payloads(letter), {letter}} {
+	for _, candidates := range [][]fakekafka.Record{letter.Payloads(), {letter.Record}} {
 		if !found {
 			o, found = d.output(candidates)
 		}
 	}
 	if !found {
-		return origin{name: d.ref.idOf(letter), key: quote(letter.Key)}
+		return origin{name: d.ref.idOf(letter.Record), key: quote(letter.Key)}
 	}
 	return o
 }
@@ -147,7 +147,7 @@ type Parked struct {
 
 // Match returns what the letters of a run with these inputs account for. The argument clean is its
 // result for the reference's run, or nil for that run itself. Those letters replace no output.
-func (d *DeadLetters) Match(letters []fakekafka.Record, inputs Topics, clean *Parked) *Parked {
+func (d *DeadLetters) Match(letters []Letter, inputs Topics, clean *Parked) *Parked {
 	p := &Parked{DeadLetters: d, once: map[string]int{}, copies: map[string]int{}, got: map[string]int{}, keys: map[string]bool{}}
 	if p.want = p.got; clean != nil {
 		p.want = clean.want
@@ -177,7 +177,7 @@ func (d *DeadLetters) Match(letters []fakekafka.Record, inputs Topics, clean *Pa
 		}
 		seen[source{o.name, o.at}] = true
 		if len(o.outputs) == 0 {
-			p.keys[o.key], p.unmatched = true, append(p.unmatched, letter)
+			p.keys[o.key], p.unmatched = true, append(p.unmatched, letter.Record)
 		}
 	}
 	return p

@@ -27,7 +27,14 @@ var orders = each(`{"id":%d,"cents":5}`)
 func parked(ref *promise.Reference, id string, input, clean []fk.Record, letters ...fk.Record) *promise.Parked {
 	inputs := promise.Topics{"in": input}
 	d := promise.NewDeadLetters(ref, id, inputs)
-	return d.Match(letters, inputs, d.Match(clean, inputs, nil))
+	return d.Match(asLetters(letters), inputs, d.Match(asLetters(clean), inputs, nil))
+}
+
+func asLetters(records []fk.Record) (letters []promise.Letter) {
+	for _, r := range records {
+		letters = append(letters, promise.Letter{Record: r})
+	}
+	return letters
 }
 
 func TestParkedRecordReplacesOnlyItsOwnOutput(t *testing.T) {

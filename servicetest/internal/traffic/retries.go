@@ -68,7 +68,7 @@ func latestCopy(records []*match.Record, topic string, in *verdict.Input) *match
 	contents.Add(in.Record)
 	for _, r := range slices.Backward(records) {
 		letter := verdict.Letter(r)
-		partition, offset, hasPlace := promise.PlaceIn(topic, letter)
+		partition, offset, hasPlace := promise.PlaceIn(topic, letter.Record)
 		isNamed := in.Place() == verdict.Place{Partition: partition, Offset: offset}
 		if (hasPlace && isNamed) || (!hasPlace && len(contents.Find(letter)) > 0) {
 			return r

@@ -11,8 +11,8 @@ import (
 // This file has the rules for dead letters.
 
 // Letter returns a record in the form in which package promise examines a dead letter.
-func Letter(r *match.Record) fakekafka.Record {
-	letter := fakekafka.Record{Key: r.Key, Value: r.Value}
+func Letter(r *match.Record) promise.Letter {
+	letter := promise.Letter{Record: fakekafka.Record{Key: r.Key, Value: r.Value}}
 	for _, h := range r.Headers {
 		letter.Headers = append(letter.Headers, fakekafka.Header(h))
 	}
@@ -41,8 +41,8 @@ func (c *Checker) addLetter(r *match.Record) {
 }
 
 // origins returns the inputs that a letter may have been made from.
-func (c *Checker) origins(letter fakekafka.Record) (candidates []*input) {
-	partition, offset, hasPlace := promise.PlaceIn(c.contract.In, letter)
+func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
+	partition, offset, hasPlace := promise.PlaceIn(c.contract.In, letter.Record)
 	if in := c.byPlace[Place{partition, offset}]; hasPlace && in != nil {
 		return []*input{in}
 	}
@@ -61,9 +61,9 @@ func (c *Checker) origins(letter fakekafka.Record) (candidates []*input) {
 	return candidates
 }
 
-func (c *Checker) parkOutput(r *match.Record, letter fakekafka.Record) {
+func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
 	found := c.catalog.Lookup(r)
-	for _, part := range promise.Payloads(letter) {
+	for _, part := range letter.Payloads() {
 		found = append(found, c.catalog.Lookup(&match.Record{Key: r.Key, Value: part.Value, Headers: r.Headers})...)
 	}
 	if len(found) == 0 {
