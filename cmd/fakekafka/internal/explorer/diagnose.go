@@ -74,19 +74,27 @@ func (r *run) behind(groups []string, err error) error {
 	return errors.New(few(lines, "\n"))
 }
 
+// writtenTopics returns the sorted topics that have grown since the workers started. The judge's note
+// counts only the Produce requests of processes, because a Go test may load records at any time. That
+// is too little to reject a search: another client, such as an outbox relay, may write the output.
+func (r *run) writtenTopics() []string {
+	sizes := topicSizes(r.k)
+	maps.DeleteFunc(sizes, func(topic string, n int64) bool { return n == r.input[topic] })
+	return slices.Sorted(maps.Keys(sizes))
+}
+
 // missingOutput returns an error if the workers have written nothing to a topic with a promise.
 // Every schedule would keep that promise.
 func (r *run) missingOutput(groups []string) error {
-	sizes := topicSizes(r.k)
-	maps.DeleteFunc(sizes, func(topic string, n int64) bool { return n == r.input[topic] })
+	written := r.writtenTopics()
 	for _, p := range r.Scenario.Promises {
-		if sizes[p.Topic] > 0 {
+		if slices.Contains(written, p.Topic) {
 			continue
 		}
 		text := fmt.Sprintf("the worker wrote nothing to -out %s", p.Topic)
 		switch {
-		case len(sizes) > 0:
-			return fmt.Errorf("%s; it wrote to %s", text, few(slices.Sorted(maps.Keys(sizes)), ", "))
+		case len(written) > 0:
+			return fmt.Errorf("%s; it wrote to %s", text, few(written, ", "))
 		case len(r.input) == 0 || !r.readsInput(groups):
 			return fmt.Errorf("%s and read no records; %s", text, r.inputHint())
 		}
@@ -98,11 +106,10 @@ func (r *run) missingOutput(groups []string) error {
 // resultCanFail reports whether a later run could have a wrong result. A topic that has only loaded
 // records cannot lose any, but some promises also notice an added or parked record.
 func (r *run) resultCanFail() bool {
-	sizes := topicSizes(r.k)
+	written := r.writtenTopics()
 	return r.Check != "" || slices.ContainsFunc(r.Scenario.Promises, func(p judge.Promise) bool {
-		written := sizes[p.Topic] != r.input[p.Topic]
 		noticesAdditions := p.Guarantee == judge.ExactlyOnce || p.Guarantee == judge.LastPerKey
-		return written || noticesAdditions || p.DeadLetter != ""
+		return slices.Contains(written, p.Topic) || noticesAdditions || p.DeadLetter != ""
 	})
 }
 
