@@ -72,5 +72,6 @@ func (f *faultSearch) repeatInReverse(ctx context.Context, c search.Config, r *s
 	if err == nil {
 		r.Runs, r.Passed = r.Runs+reversed.Runs, r.Passed+reversed.Passed
 		r.Failures = append(r.Failures, reversed.Failures...)
+		r.NotFired, r.Flaky = append(r.NotFired, reversed.NotFired...), append(r.Flaky, reversed.Flaky...)
 	}
 }

@@ -18,31 +18,40 @@ import (
 // batchRuns check that Faults rejects each outer partition at each end of a response.
 var batchRuns = []run{
 	{name: "checks all results", only: "Faults", change: batcher{check: kgo.ProduceResults.FirstErr}.replace, not: `reverse order`},
-	lostBatch("checks the first result, and loses the lowest partition", batcher{1, firstResult}),
-	lostBatch("checks the first result, and loses the highest partition", batcher{0, firstResult}),
-	lostBatch("checks the last result, and loses the lowest partition", batcher{1, lastResult}),
-	lostBatch("checks the last result, and loses the highest partition", batcher{0, lastResult}),
-	{name: "replays the reverse order", only: "Faults", fails: true, change: batcher{1, firstResult}.replace,
+	lostBatch("checks the first result, and loses the lowest partition", batcher{noticed: 1, check: firstResult}),
+	lostBatch("checks the first result, and loses the highest partition", batcher{noticed: 0, check: firstResult}),
+	lostBatch("checks the last result, and loses the lowest partition", batcher{noticed: 1, check: lastResult}),
+	lostBatch("checks the last result, and loses the highest partition", batcher{noticed: 0, check: lastResult}),
+	{name: "replays the reverse order", only: "Faults", fails: true, change: batcher{noticed: 1, check: firstResult}.replace,
 		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`committed past it`}},
 	{name: "fails in the second run without faults", only: "Faults", fails: true, panics: true, change: failsAfterRejection,
 		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`a rare panic`}},
+	{name: "writes to one partition in the reverse order", only: "Faults", change: narrowsAfterRejection,
+		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`not covered: 1 schedule with a fault that never fired`}},
 }
 
-// failsAfterRejection panics on each cluster after the first one that has rejected a write. In a replay,
+var (
+	failsAfterRejection   = afterRejection(func(context.Context, *fakekafka.Process) error { panic("a rare panic") })
+	narrowsAfterRejection = afterRejection(batcher{check: kgo.ProduceResults.FirstErr, usesOnePartition: true}.run)
+)
+
+// afterRejection runs later on each cluster after the first one that has rejected a write. In a replay,
 // the next cluster has the run without faults that precedes the reverse order.
-func failsAfterRejection(_ *testing.T, s *servicetest.Service) {
-	var wasRejected atomic.Bool
-	b := batcher{noticed: -1, check: func(results kgo.ProduceResults) error {
-		if errors.Is(results.FirstErr(), kerr.InvalidRecord) {
-			wasRejected.Store(true)
+func afterRejection(later func(context.Context, *fakekafka.Process) error) func(*testing.T, *servicetest.Service) {
+	return func(_ *testing.T, s *servicetest.Service) {
+		var wasRejected atomic.Bool
+		b := batcher{noticed: -1, check: func(results kgo.ProduceResults) error {
+			if errors.Is(results.FirstErr(), kerr.InvalidRecord) {
+				wasRejected.Store(true)
+			}
+			return results.FirstErr()
+		}}
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			if wasRejected.Load() {
+				return k.Go(name, later)
+			}
+			return k.Go(name, b.run)
 		}
-		return results.FirstErr()
-	}}
-	s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-		if wasRejected.Load() {
-			return k.Go(name, func(context.Context, *fakekafka.Process) error { panic("a rare panic") })
-		}
-		return k.Go(name, b.run)
 	}
 }
 
@@ -58,6 +67,8 @@ func lastResult(results kgo.ProduceResults) error  { return results[len(results)
 type batcher struct {
 	noticed int32 // it checks all results of this partition
 	check   func(kgo.ProduceResults) error
+
+	usesOnePartition bool
 }
 
 func (b batcher) replace(t *testing.T, s *servicetest.Service) { withFunction(b.run)(t, s) }
@@ -87,7 +98,9 @@ func (b batcher) write(ctx context.Context, cl *kgo.Client, records []*kgo.Recor
 	var outputs []*kgo.Record
 	for _, in := range records {
 		output := outputOf(in)
-		output.Partition = in.Partition % 2
+		if !b.usesOnePartition {
+			output.Partition = in.Partition % 2
+		}
 		outputs = append(outputs, output)
 	}
 	results := cl.ProduceSync(ctx, outputs...)
