@@ -115,7 +115,7 @@ public final class Story {
             running.add(threads.submit(() -> {
                 try {
                     member(addr, topic, group, member, left, committed, out);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
                     left.set(0);
                     committed.forceTermination();
                     throw e;

@@ -43,8 +43,9 @@ def consume(addr, topic, group, members, n):
         nonlocal left
         # A poll that ends while the group forms can lose the member's assignment until its session expires, on any broker.
         patience = 60_000
-        consumer = KafkaConsumer(topic, bootstrap_servers=addr, group_id=group, auto_offset_reset="earliest")
+        consumer = None
         try:
+            consumer = KafkaConsumer(topic, bootstrap_servers=addr, group_id=group, auto_offset_reset="earliest")
             while not done.is_set():
                 polled = consumer.poll(timeout_ms=patience)
                 if polled:
@@ -66,7 +67,8 @@ def consume(addr, topic, group, members, n):
             done.set()
             committed.abort()
         finally:
-            consumer.close()
+            if consumer is not None:
+                consumer.close()
 
     threads = [threading.Thread(target=member, args=(i,)) for i in range(int(members))]
     for t in threads:
