@@ -19,11 +19,16 @@ import (
 const lateInputDiffers = "input that arrives after a fault, because late input changes the result without any fault"
 
 // addConditions queues the trials. Each adds its variants of the core's schedules when it has passed.
-func (s *search) addConditions(q *queue, singles plan.Singles) {
+// The variants of singles.AfterInput go to last, so that they do not take the budget of the others.
+func (s *search) addConditions(q, last *queue, singles plan.Singles) {
 	add := func(schedules []schedule.Schedule, checkpoint time.Duration) {
 		for _, faults := range schedules {
+			to := q
+			if slices.ContainsFunc(singles.AfterInput, func(single schedule.Schedule) bool { return single[0] == faults[0] }) {
+				to = last
+			}
 			if s.claim(faults) {
-				q.add(job{tier: report.Core, faults: faults, checkpoint: checkpoint, optional: true})
+				to.add(job{tier: report.Core, faults: faults, checkpoint: checkpoint, optional: true})
 			}
 		}
 	}

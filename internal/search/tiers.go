@@ -59,10 +59,12 @@ func (s *search) tryCore(singles plan.Singles) (all []successors, frozen []sched
 	for _, faults := range singles.Optional {
 		c.queue.add(job{tier: report.Core, faults: faults, optional: true})
 	}
-	s.addConditions(&c.queue, singles)
+	var last queue
+	s.addConditions(&c.queue, &last, singles)
 	endStage()
 	c.addSingles(s.untried(singles.AfterInput), true)
 	s.dispatch(&c.queue)
+	s.dispatch(&last)
 	for _, next := range slices.Concat(c.planned, c.moved) {
 		all = append(all, *next)
 	}
