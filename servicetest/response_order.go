@@ -68,6 +68,8 @@ func (f *faultSearch) repeatInReverse(ctx context.Context, c search.Config, r *s
 	}
 	if err != nil || reversed.Inconclusive {
 		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because those runs did not finish")
+	} else if reversed.Passed+reversed.Failed+len(reversed.NotFired) == 0 { // clients batch differently in each run
+		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because the second run without faults had no such write")
 	}
 	if err == nil {
 		r.Runs, r.Passed = r.Runs+reversed.Runs, r.Passed+reversed.Passed

@@ -28,6 +28,8 @@ var batchRuns = []run{
 		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`a rare panic`}},
 	{name: "writes to one partition in the reverse order", only: "Faults", change: narrowsAfterRejection,
 		env: "FAKEKAFKA_REPLAY=rejected-partition:a/Produce/out#1", want: []string{`not covered: 1 schedule with a fault that never fired`}},
+	{name: "writes to one partition before the reverse order", only: "Faults", change: narrowsAfterRejection,
+		want: []string{`not covered: .*reverse order, because the second run without faults had no such write`}},
 }
 
 var (
