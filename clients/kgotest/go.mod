@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105200833-8512f68d898b
+	github.com/fakekafka/fakekafka v0.0.0-20270105203957-9122d0c4eef4
 	github.com/klauspost/compress v1.19.1
 	github.com/twmb/franz-go v1.19.0
 	github.com/twmb/franz-go/pkg/kmsg v1.14.0

@@ -20,7 +20,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105200833-8512f68d898b
+	github.com/fakekafka/fakekafka v0.0.0-20270105203957-9122d0c4eef4
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
