@@ -111,10 +111,8 @@ func TestHTTPErrorAfterTheStartupIsCombinedWithOtherFaults(t *testing.T) {
 				default:
 					return cl.CommitRecords(ctx, records...) // the bug
 				}
-				for _, r := range records {
-					if err := forward(p, cl, r); err != nil {
-						return err
-					}
+				if err := forwardAll(ctx, p, cl, records); err != nil {
+					return err
 				}
 				return cl.CommitRecords(ctx, records...)
 			}, kgo.DisableAutoCommit())(ctx, p)
