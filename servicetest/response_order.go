@@ -66,14 +66,32 @@ func (f *faultSearch) repeatInReverse(ctx context.Context, c search.Config, r *s
 	if clean := new(search.CleanError); errors.As(err, &clean) { // a rare bug may show in any run
 		r.Failures = append(r.Failures, clean.Finding)
 	}
-	if err != nil || reversed.Inconclusive {
-		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because those runs did not finish")
-	} else if reversed.Passed+reversed.Failed+len(reversed.NotFired) == 0 { // clients batch differently in each run
-		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because the second run without faults had no such write")
+	if why := whyNotReversed(reversed, err); why != "" {
+		r.Uncovered = append(r.Uncovered, "a rejected partition in a response with the reverse order, because "+why)
 	}
 	if err == nil {
 		r.Runs, r.Passed = r.Runs+reversed.Runs, r.Passed+reversed.Passed
 		r.Failures = append(r.Failures, reversed.Failures...)
 		r.NotFired, r.Flaky = append(r.NotFired, reversed.NotFired...), append(r.Flaky, reversed.Flaky...)
 	}
+}
+
+// whyNotReversed returns why the search in reverse order has left out runs, or "" if it has not.
+func whyNotReversed(r *searchreport.Report, err error) string {
+	switch {
+	case err != nil || r.Inconclusive || hasCutRuns(r):
+		return "those runs did not finish"
+	case r.Passed+r.Failed+len(r.NotFired) == 0: // clients batch differently in each run
+		return "the second run without faults had no such write"
+	}
+	return ""
+}
+
+// hasCutRuns reports whether the deadline has cut a replay or a run of the core, even an optional one.
+// Report.Cut of a search also counts the repeats, which Faults never runs.
+func hasCutRuns(r *searchreport.Report) bool {
+	if r.Tiers == nil { // a replay
+		return r.Cut > 0
+	}
+	return r.Tiers[searchreport.Core].Cut > 0
 }
