@@ -20,7 +20,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270105213103-b2fe4d8b1bf2
+	github.com/fakekafka/fakekafka v0.0.0-20270105213953-5e290388052f
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
