@@ -45,6 +45,12 @@ func FittingRelease() fakekafka.Option {
 	return core.Set(func(o *core.Options) { o.Broker.Release = release.Fitting(o.Broker.MaxVersions) })
 }
 
+// Retention returns the limits of time and size that apply to a topic. A negative value means none.
+func Retention(k *fakekafka.Cluster, topic string) (ms, bytes int64) {
+	r := core.Of(k).Retention(topic)
+	return r.Ms, r.Bytes
+}
+
 // TailStart returns the offset from which a partition's batches have at most this size together.
 func TailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64) (int64, error) {
 	return core.Of(k).Embedded().Meta.TailStart(topic, partition, bytes)

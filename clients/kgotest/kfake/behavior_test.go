@@ -918,6 +918,34 @@ func TestRetentionKeepsNewRecordsAfterALeaderChange(t *testing.T) {
 	})
 }
 
+func TestRetentionFollowsDynamicBrokerConfigs(t *testing.T) {
+	for _, c := range []struct {
+		name, value string
+		age         time.Duration
+		start       int64
+	}{
+		{"log.retention.ms", "-1", 30 * 24 * time.Hour, 0},
+		{"log.retention.ms", "3600000", 2 * time.Hour, 1},
+		{"log.retention.bytes", "100", 0, 1}, // it has room for one batch
+	} {
+		t.Run(c.name+"="+c.value, func(t *testing.T) {
+			run(t, func(t *testing.T, r rig) {
+				resp := ask[*kmsg.IncrementalAlterConfigsResponse](r.dial(0), &kmsg.IncrementalAlterConfigsRequest{
+					Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+						ResourceType: kmsg.ConfigResourceTypeBroker,
+						Configs:      []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: c.name, Value: &c.value}},
+					}},
+				})
+				equal(t, resp.Resources[0].ErrorCode, 0)
+				r.produce(produceRequest("t", "old", time.Now().Add(-c.age), 0))
+				r.produce(produceRequest("t", "new", time.Now(), 0))
+				r.ApplyRetention()
+				equal(t, r.PartitionInfo("t", 0).LogStartOffset, c.start)
+			})
+		})
+	}
+}
+
 func TestRetentionBySizeDeletesWholeBatches(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		batch := recordBatch("k", time.Now())
