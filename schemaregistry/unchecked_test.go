@@ -103,10 +103,12 @@ func TestAtMostOnceIgnoresAValueThatCannotBeADuplicate(t *testing.T) {
 		records        list
 		mayBeDuplicate bool
 	}{
-		"another key":       {order.WithKey("a"), list{fk.KV("a", valid), fk.KV("b", corrupt)}, false},
-		"another header":    {order.HasHeader("cause", "late"), list{fk.V(valid).With("cause", "late"), fk.V(corrupt).With("cause", "corrupt")}, false},
-		"another partition": {order.On(1), list{fk.V(corrupt)}, false},
-		"text":              {fk.KV("b", "garbage"), list{fk.KV("a", valid), fk.KV("b", "garbage")}, false},
+		"another key":                        {order.WithKey("a"), list{fk.KV("a", valid), fk.KV("b", corrupt)}, false},
+		"another header":                     {order.HasHeader("cause", "late"), list{fk.V(valid).With("cause", "late"), fk.V(corrupt).With("cause", "corrupt")}, false},
+		"another partition":                  {order.On(1), list{fk.V(corrupt)}, false},
+		"undecodable key, another header":    {order.WithKey("a").HasHeader("cause", "late"), list{fk.KV(corrupt, corrupt).With("cause", "corrupt")}, false},
+		"undecodable key, another partition": {order.WithKey("a").On(1), list{fk.KV(corrupt, corrupt)}, false},
+		"text":                               {fk.KV("b", "garbage"), list{fk.KV("a", valid), fk.KV("b", "garbage")}, false},
 
 		"same key":        {order.WithKey("a"), list{fk.KV("a", valid), fk.KV("a", corrupt)}, true},
 		"any key":         {order, list{fk.KV("a", valid), fk.KV("b", corrupt)}, true},
@@ -128,4 +130,16 @@ func TestAtMostOnceIgnoresAValueThatCannotBeADuplicate(t *testing.T) {
 	require.Contains(t, log, "JSON(...) compares its decoded form")
 	_, log = atMostOnce(t, order.WithKey("typo"), fk.KV("a", corrupt), fk.KV("a", corrupt))
 	require.Contains(t, log, "does not fit schema 1")
+}
+
+func TestAtMostOnceKeepsAPartialKeyBesideTheSameExactKey(t *testing.T) {
+	t.Parallel()
+	k, registry, _ := start(t)
+	mustRegister(t, registry, "order", "AVRO", orderV1)
+	require.NoError(t, k.Topic("orders").Produce(fk.KV(schema1+"\x02a", schema1+"\xff")))
+	exact, partial := fk.JSON(`{"id":"b"}`).WithKey("{}"), fk.JSONSubset("{}").WithKey("{}")
+	k.Topic("orders").RequireRecords(t, fk.AtMostOnce(exact))
+	tb := faketb.New(t)
+	tb.Stops(func() { k.Topic("orders").RequireRecords(tb, fk.AtMostOnce(exact, partial)) })
+	require.Contains(t, tb.End(), "may be a duplicate")
 }

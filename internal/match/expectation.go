@@ -58,9 +58,8 @@ type evaluation struct {
 	early bool // see Search.EarlyDiff
 
 	undecided string // why AtMostOnce cannot tell whether there is a duplicate
-	// The patterns that compare JSON, and those that compare text, without their values. mayBeCopy
-	// builds them.
-	jsonOutlines, textOutlines *index
+	// The patterns that compare JSON, and those that compare text. mayBeCopy builds them.
+	jsonOutlines, textOutlines outlines
 
 	// These fields hold the evidence for the rule in unchecked.go.
 	firstUnmatched string  // for an empty expectation: the location of the first unmatched record
@@ -210,23 +209,28 @@ func (v *evaluation) blindTo(r *Record) string {
 	return ""
 }
 
+// outlines holds patterns without their values.
+type outlines struct{ withKeys, withoutKeys *index }
+
 // mayBeCopy reports whether r has the key, the partition and the HasHeaders of a selected pattern.
-// It keeps those patterns in *outlines. A null key excludes no record, because V has one by default.
-func (v *evaluation) mayBeCopy(r *Record, outlines **index, selects func(*Pattern) bool) bool {
-	if *outlines == nil {
-		*outlines = newIndex(nil)
+// A null key excludes no record, because V has one by default. An undecodable key may be any key.
+func (v *evaluation) mayBeCopy(r *Record, o *outlines, selects func(*Pattern) bool) bool {
+	if o.withKeys == nil {
+		*o = outlines{newIndex(nil), newIndex(nil)}
 		for _, p := range v.Patterns {
 			if !selects(&p) {
 				continue
 			}
 			p.Mode, p.Predicates, p.Timestamp, p.Headers = AnyValue, nil, time.Time{}, nil
 			p.AnyKey = p.AnyKey || p.Key == nil
-			(*outlines).add(&p)
+			o.withKeys.add(&p)
+			o.withoutKeys.add(p.withAnyKey())
 		}
 	}
-	x := *outlines
-	keyIsUnknown := x.comparesKeys && r.keyForm().err != nil
-	return keyIsUnknown || len(x.lookup(r)) > 0
+	if o.withKeys.comparesKeys && r.keyForm().err != nil {
+		return len(o.withoutKeys.lookup(r)) > 0
+	}
+	return len(o.withKeys.lookup(r)) > 0
 }
 
 // result reports whether the expectation holds. It returns the accepted records in the order of

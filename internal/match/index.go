@@ -96,8 +96,7 @@ func (x *index) add(p *Pattern) *class {
 	x.comparesKeys, x.comparesJSON = x.comparesKeys || !p.AnyKey, x.comparesJSON || p.isJSON()
 	b := x.locate(plain, p)
 	at := slices.IndexFunc(b.classes, func(c *class) bool {
-		hasSameKey := p.AnyKey || (sameBytes(c.pattern.Key, p.Key) && c.pattern.key.decoded() == p.key.decoded())
-		return hasSameKey && slices.Equal(c.pattern.Predicates, p.Predicates)
+		return (p.AnyKey || p.hasKeyOf(c.pattern)) && slices.Equal(c.pattern.Predicates, p.Predicates)
 	})
 	if at < 0 {
 		at, b.classes = len(b.classes), append(b.classes, &class{pattern: p})

@@ -169,7 +169,6 @@ func (m *misses) observeKey(c *class, r *Record) {
 func (m *misses) relax() {
 	m.anyTime, m.anyKey, m.anyKeyOf = newIndex(nil), newIndex(nil), make([]*class, len(m.patterns))
 	m.keyMisses, m.otherKey = map[keyMiss]bool{}, map[*class]string{}
-	noKey := newSpellings(meaning{})
 	for i, p := range m.patterns {
 		if p.Mode == AnyValue || len(p.Predicates) > 0 {
 			continue
@@ -180,8 +179,7 @@ func (m *misses) relax() {
 			m.anyTime.add(&relaxed)
 		}
 		if !p.AnyKey {
-			p.AnyKey, p.JSONKey, p.key, p.keys = true, false, keyForm{}, noKey
-			m.anyKeyOf[i] = m.anyKey.add(&p)
+			m.anyKeyOf[i] = m.anyKey.add(p.withAnyKey())
 		}
 	}
 }

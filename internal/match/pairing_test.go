@@ -65,7 +65,9 @@ func TestEqualRecordsAreComparedOnce(t *testing.T) {
 	counting := Rules{Predicates: []*Predicate{{Accepts: func(*Record) bool { calls++; return true }}}}
 	e := Expectation{Kind: AnyOrder}
 	for range n {
-		e.Patterns = append(e.Patterns, Pattern{Rules: counting})
+		p := Pattern{Rules: counting}
+		require.NoError(t, p.compile(nil))
+		e.Patterns = append(e.Patterns, p)
 	}
 	v := newEvaluation(e)
 	for i := range n {

@@ -76,6 +76,17 @@ func (p *Pattern) compile(registry schemas.Registry) (err error) {
 	return err
 }
 
+// hasKeyOf reports whether two compiled patterns require the same key.
+func (p *Pattern) hasKeyOf(other *Pattern) bool {
+	return sameBytes(p.Key, other.Key) && p.key.decoded() == other.key.decoded() && p.keyIsSubset() == other.keyIsSubset()
+}
+
+// withAnyKey returns a copy of a compiled pattern that accepts every key.
+func (p Pattern) withAnyKey() *Pattern {
+	p.AnyKey, p.JSONKey, p.key, p.keys = true, false, keyForm{}, newSpellings(meaning{})
+	return &p
+}
+
 func (p *Pattern) matches(r *Record) bool { return p.matchesFields(r) && p.failedPredicate(r) == nil }
 
 func (p *Pattern) matchesFields(r *Record) bool {
