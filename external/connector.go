@@ -55,11 +55,14 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, fmt.Errorf("external: Connector %q: %w", c.name, err)
 	}
 	defer core.AwaitServer(c.p, c.name)()
+	ctx, cancel := within(c.p.Context(), ctx)
 	next, err := c.next.Connect(ctx)
 	if err != nil {
+		cancel()
 		return nil, err
 	}
 	s := newSession(c.p, c.name, next)
+	context.AfterFunc(s.ctx, cancel) // a driver may use the context until the connection is closed
 	w := &conn{s, c.sessions.add(func() { _ = s.close() })}
 	return w.withDirectCalls(), nil
 }

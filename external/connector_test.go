@@ -3,6 +3,7 @@ package external_test
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -123,6 +124,32 @@ func TestConnectorCrashInterruptsStatement(t *testing.T) {
 	h.app.Crash()
 	require.Equal(t, []string{"canceled", "close"}, server.events())
 	require.Error(t, <-result)
+}
+
+// connectFunc is a connector with its own Connect.
+type connectFunc struct {
+	driver.Connector
+	connect func(context.Context) (driver.Conn, error)
+}
+
+func (c connectFunc) Connect(ctx context.Context) (driver.Conn, error) { return c.connect(ctx) }
+
+func TestConnectorCrashInterruptsConnect(t *testing.T) {
+	h, server := start(t), &fakeDB{wrap: drivers["full"]}
+	var given context.Context
+	connector := external.Connector(h.p, "db", connectFunc{server, func(ctx context.Context) (driver.Conn, error) {
+		if given != nil {
+			h.app.Crash()
+			require.NotNil(t, ctx.Done(), "nothing can interrupt the call")
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		given = ctx
+		return server.Connect(ctx)
+	}})
+	require.NoError(t, errOf(connector.Connect(context.Background())))
+	require.NoError(t, given.Err(), "a driver may keep the context")
+	require.ErrorIs(t, errOf(connector.Connect(context.Background())), context.Canceled)
 }
 
 func TestConnectorContextEndsStalledCommit(t *testing.T) {
