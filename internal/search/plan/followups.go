@@ -14,7 +14,8 @@ const (
 	// Of the commits that overtake the effects of one run, maxUrgentCommits get a crash in the core,
 	// and maxCommits get one at all.
 	maxUrgentCommits, maxCommits = 8, 64
-	// maxSkipped is the last occurrence to which the core moves a failure, see nextRecord.
+	// maxSkipped is the last occurrence after the startup to which the core moves a failure. See
+	// nextRecord.
 	maxSkipped = 4
 )
 
@@ -72,7 +73,7 @@ func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (u
 // that no commit could pass over it.
 func (c *Options) nextRecord(f schedule.Fault, visits []schedule.Visit) []schedule.Schedule {
 	failsOnce := f.Kind.RejectsOnce() || (f.Kind == schedule.DropConnection && f.Step.API == fakekafka.External)
-	if !failsOnce || f.Step.Occurrence >= maxSkipped {
+	if !failsOnce || occurrenceAfterStartup(f.Step, visits) >= maxSkipped {
 		return nil
 	}
 	later := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool {
@@ -87,6 +88,23 @@ func (c *Options) nextRecord(f schedule.Fault, visits []schedule.Visit) []schedu
 		return nil
 	}
 	return []schedule.Schedule{{{Kind: f.Kind, Step: next.Step}}}
+}
+
+// occurrenceAfterStartup returns the occurrence of a step, without those that preceded the first
+// records of its process. A step that itself preceded them keeps its occurrence.
+func occurrenceAfterStartup(step schedule.Step, visits []schedule.Visit) int {
+	atStartup := 0
+	for _, v := range visits {
+		switch {
+		case v.Step == step:
+			return step.Occurrence
+		case v.Process == step.Process && schedule.IsFetch(v.API):
+			return step.Occurrence - atStartup
+		case v.Name() == step.Name():
+			atStartup = v.Occurrence
+		}
+	}
+	return step.Occurrence
 }
 
 // failedRetry returns the schedule in which the retry has the same fault. The retry is the next step

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,5 +87,30 @@ func TestRetryOfACallHasItsContent(t *testing.T) {
 		_, others := o.FollowUps(schedule.Schedule{{Kind: schedule.DropConnection, Step: visits[0].Step, Call: call}}, visits)
 		require.Len(t, others, 1)
 		require.Equal(t, want, others[0][1].String())
+	}
+}
+
+func TestWritesOfTheStartupDoNotLimitTheMovesOfARejection(t *testing.T) {
+	write := func(occurrence, incarnation int) schedule.Visit {
+		step := schedule.Step{Process: "w", API: fakekafka.Produce, Resource: "out", Occurrence: occurrence}
+		return schedule.Visit{Step: step, Incarnation: incarnation, Topic: "out"}
+	}
+	o := Options{Faults: []schedule.Kind{schedule.RejectedWrite}, MaxFaults: 1}
+	for _, startup := range []int{0, 1, 5} {
+		// The process writes on after the rejection, and repeats the record after a restart.
+		var visits []schedule.Visit
+		for i := 1; i <= startup+6; i++ {
+			visits = append(visits, write(i, 1))
+		}
+		fetch := schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.Fetch, Resource: "in", Occurrence: 1}, Incarnation: 1}
+		visits = append(slices.Insert(visits, startup, fetch), write(startup+7, 2))
+		for nth, moves := range map[int]bool{1: true, 3: true, 4: false} {
+			urgent, _ := o.FollowUps(schedule.Schedule{{Kind: schedule.RejectedWrite, Step: write(startup+nth, 1).Step}}, visits)
+			var want []schedule.Schedule
+			if moves {
+				want = []schedule.Schedule{{{Kind: schedule.RejectedWrite, Step: write(startup+nth+1, 1).Step}}}
+			}
+			require.Equal(t, want, urgent, "write %d after %d at the startup", nth, startup)
+		}
 	}
 }
