@@ -56,8 +56,9 @@ def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
             finally:
                 state.abandoned.set_result(None)
         except asyncio.CancelledError:
-            if state.matches:  # or it could take a record that the test produces next
-                with suppress(Exception):
+            # The request could take a record that the test produces next.
+            while state.matches and not result.done():
+                with suppress(Exception, asyncio.CancelledError):  # anyio cancels again
                     await asyncio.wrap_future(result)
             raise
 

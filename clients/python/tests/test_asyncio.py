@@ -137,7 +137,8 @@ def test_cancelled_wait_matches_no_later_record(kafka: Broker) -> None:
     asyncio.run(run())
 
 
-def test_cancellation_waits_for_a_slow_broker() -> None:
+@pytest.mark.parametrize("repeats", [False, True])  # anyio cancels each await anew
+def test_cancellation_waits_for_a_slow_broker(repeats: bool) -> None:
     received, ended = threading.Event(), threading.Event()
 
     def serve(listener: socket.socket) -> None:
@@ -151,7 +152,8 @@ def test_cancellation_waits_for_a_slow_broker() -> None:
     async def run(kafka: Broker) -> None:
         wait = asyncio.create_task(kafka.topic("orders").aio.wait_count(1))
         assert await asyncio.to_thread(received.wait, LONG)
-        wait.cancel()
+        while wait.cancel() and repeats:
+            await asyncio.sleep(0.001)
         await asyncio.wait([wait])
         assert wait.cancelled() and ended.is_set()
 
