@@ -75,8 +75,11 @@ func (g group) assignable(topic string) bool {
 // unowned describes the partitions of the topics that a stable group leaves without an owner. If the
 // group has nothing to own, it says so, unless that is because its topics were deleted.
 func (g group) unowned(topics ledger.Topics) (all []string) {
-	owned := g.ownedPartitions()
-	for _, topic := range sorted.Keys(g.subscribed()) {
+	owned, subscribed := g.ownedPartitions(), g.subscribed
+	if g.broker == nil { // Kafka can take longer than the default WaitLimit to match a new topic with a regex
+		subscribed = g.subscribedByName
+	}
+	for _, topic := range sorted.Keys(subscribed()) {
 		var missing []int32
 		n, _ := g.b.Partitions(topic)
 		for p := range n {

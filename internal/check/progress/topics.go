@@ -71,13 +71,21 @@ func (c *Checker) maySee(group, member, topic string) bool {
 	return c.broker == nil || c.broker.Groups.MaySee(group, member, topic)
 }
 
-// subscribed returns the topics that members name or match. Some may not exist.
-func (g group) subscribed() map[string]bool {
+// subscribedByName returns the topics that members name. Some may not exist.
+func (g group) subscribedByName() map[string]bool {
 	topics := map[string]bool{}
 	for _, m := range g.Members {
 		for _, topic := range m.Subscribed {
 			topics[topic] = true
 		}
+	}
+	return topics
+}
+
+// subscribed returns the topics that members name or match. Some may not exist.
+func (g group) subscribed() map[string]bool {
+	topics := g.subscribedByName()
+	for _, m := range g.Members {
 		for _, topic := range g.matching(m.SubscribedRegex) {
 			if !topics[topic] && g.maySee(g.ID, m.ID, topic) {
 				topics[topic] = true
