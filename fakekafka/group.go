@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
@@ -153,6 +154,12 @@ func fatalIfError(tb testing.TB, err error) {
 		groupErr.g.k.beforeFatal(tb)
 	}
 	tb.Fatal(err)
+}
+
+// isUnsupported reports whether a group has no state only because a real cluster does not describe its type.
+func (g *Group) isUnsupported() bool {
+	kind, _ := backend.UnsupportedGroup(g.k.core.Backend, g.id)
+	return kind != ""
 }
 
 // describeAbsence explains why the group has no state. It runs on the control loop.

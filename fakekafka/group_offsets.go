@@ -106,7 +106,10 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 	topic = g.k.Name(topic)
 	wanted := fmt.Sprintf("%s-%d committed at offset %d", topic, partition, offset)
 	fatalIfError(tb, g.explainCommit(g.k.checkNow(wanted, func() (bool, string) {
-		s, _ := g.k.core.Backend.GroupState(g.id)
+		s, exists := g.k.core.Backend.GroupState(g.id)
+		if !exists && g.isUnsupported() {
+			return false, g.describeAbsence()
+		}
 		have, ok := committedIn(s, topic, partition)
 		if !ok {
 			return false, g.uncommittedText(s, topic, partition)

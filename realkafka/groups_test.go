@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // ended returns a context with which a wait checks its condition and does not wait.
@@ -37,6 +38,9 @@ func TestShareGroupWithAMemberIsNotEmpty(t *testing.T) {
 	for _, err := range []error{g.Stable(ended(t), 0), g.Stable(ended(t), 1), g.LagAtMost(ended(t), 0)} {
 		require.ErrorContains(t, err, "a share group with members; fakekafka cannot check")
 	}
+	tb := faketb.New(t)
+	tb.Stops(func() { g.RequireCommitted(tb, "queue", 0, 0) })
+	require.Contains(t, tb.End(), "a share group with members; fakekafka cannot check")
 	k.Group("absent").AwaitStable(t, 0)
 	heartbeat(-1) // leaves
 	g.AwaitStable(t, 0)
@@ -54,6 +58,8 @@ func TestLagCoversAnUnassignedTopicOfARegex(t *testing.T) {
 		require.NoError(t, k.Topic(name).Produce(fk.V("a")))
 	}
 	g.RequireLag(t, 1)
+	require.NoError(t, g.Balanced(ended(t)), "the assignment can take longer than the default WaitLimit")
+	require.Error(t, g.Balanced(ended(t), "orders-2"))
 	require.NoError(t, k.Topic("orders-2").Delete())
 	g.RequireLag(t, 0)
 }
