@@ -88,3 +88,19 @@ func TestConfigForClientKeepsTheListenersSettings(t *testing.T) {
 	client.MaxVersion = tls.VersionTLS12
 	require.ErrorContains(t, dialRaw(t, k, "app").withTLS(client), "protocol version")
 }
+
+func TestConfigForClientKeepsItsOwnClientCAs(t *testing.T) {
+	t.Parallel()
+	store, err := certs.NewStore(nil, nil)
+	require.NoError(t, err)
+	own, client := store.ServerConfig(certs.Identity{}, tls.RequireAndVerifyClientCert), store.ClientConfig()
+	k := fakekafka.Start(t, fakekafka.TLS(perClient(own)), fakekafka.MutualTLS())
+	client.MaxVersion = tls.VersionTLS12 // with TLS 1.3, the client's handshake ends before the broker verifies it
+
+	client.Certificates = k.ClientTLSFor("alice").Certificates
+	require.Error(t, dialRaw(t, k, "app").withTLS(client))
+	trusted, err := store.ClientCertificate("alice")
+	require.NoError(t, err)
+	client.Certificates = []tls.Certificate{*trusted}
+	require.NoError(t, dialRaw(t, k, "app").withTLS(client))
+}

@@ -156,8 +156,6 @@ func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...u
 			}
 			if given.ClientAuth == tls.NoClientCert {
 				own.ClientAuth, own.ClientCAs = c.ClientAuth, c.ClientCAs
-			} else if auth != tls.NoClientCert {
-				own.ClientCAs = s.withCA(own.ClientCAs, own.ClientAuth)
 			}
 			return own, nil
 		}
