@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -127,4 +128,29 @@ func TestHTTPErrorAfterTheStartupIsCombinedWithOtherFaults(t *testing.T) {
 
 	r = search(errors.New("cannot log in"))
 	require.Empty(t, r.Failures, r)
+}
+
+// A full-length outage would take 35 seconds.
+func TestOutageOfTheCallThatFollowsTheStartupStaysShortOverTCP(t *testing.T) {
+	t.Parallel()
+	consume := batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		for _, r := range records {
+			for p.Step("commit", func() error { return forward(p, cl, r) }) != nil && ctx.Err() == nil {
+				time.Sleep(20 * time.Millisecond)
+			}
+		}
+		return cl.CommitRecords(ctx, records...)
+	}, kgo.DisableAutoCommit())
+	s := relay(func(ctx context.Context, p *fakekafka.Process) error {
+		if err := p.Step("commit", func() error { return nil }); err != nil {
+			return err
+		}
+		return consume(ctx, p)
+	})
+	s.Faults = []explore.Kind{explore.Outage}
+	s.Filter = func(f explore.Fault) bool { return f.Step.API == fakekafka.External }
+	r := explore.Search(t, s)
+	require.Empty(t, r.Failures, r)
+	require.NotContains(t, r.String(), "long faults")
+	require.Contains(t, r.String(), "not covered: 1 outage ended after")
 }

@@ -82,19 +82,20 @@ type coreJobs struct {
 	frozen  []schedule.Schedule
 }
 
-// addSingles queues single faults. If they are optional, so are the jobs that they lead to.
+// addSingles queues single faults. If they are optional, so are the jobs that they lead to. Optional
+// faults are not repeated at their full length, which would make a quick core take minutes.
 func (c *coreJobs) addSingles(singles []schedule.Schedule, optional bool) {
 	s := c.search
 	short, full := s.timing.Limits(plan.Effort{}, &s.baseline), s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
 	followUp := func(res result) { c.followUp(res, optional) }
 	long := func(faults schedule.Schedule) job {
-		return job{tier: report.Long, faults: faults, full: true, slow: true, optional: optional, passed: followUp}
+		return job{tier: report.Long, faults: faults, full: true, slow: true, passed: followUp}
 	}
 	// Most applications react to a permanent error at once.
 	waits := func(k schedule.Kind) bool { return c.beside && k != schedule.PermanentError }
 	started := make([]bool, len(singles))
 	for i, faults := range singles {
-		if k := faults[0].Kind; waits(k) && short.Of(k) < full.Of(k) {
+		if k := faults[0].Kind; !optional && waits(k) && short.Of(k) < full.Of(k) {
 			started[i] = true
 			c.queue.add(long(faults))
 		}
@@ -107,7 +108,7 @@ func (c *coreJobs) addSingles(singles []schedule.Schedule, optional bool) {
 		j.then(func(res result) {
 			followUp(res)
 			switch {
-			case started[i] || !s.wasShortened(res):
+			case optional || started[i] || !s.wasShortened(res):
 			case s.bubble:
 				c.frozen = append(c.frozen, faults)
 			default:
