@@ -91,3 +91,32 @@ func TestCheckBeforeRetentionIsDueKeepsThePause(t *testing.T) {
 	s.Options = []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1, fakekafka.With("retention.ms", "60000"))}
 	explore.Replay(t, s, secondWriteFails)
 }
+
+func TestFastForwardExpiresRecordsThatTheRunWithoutFaultsGivesNoSignOf(t *testing.T) {
+	for name, c := range map[string]struct {
+		age, skip time.Duration
+		left      int
+	}{
+		"a long skip":      {0, 2 * time.Hour, 0},
+		"an old timestamp": {2 * time.Hour, 10 * time.Minute, 0},
+		"a short skip":     {0, 10 * time.Minute, 1},
+	} {
+		s := explore.Scenario{Options: []fakekafka.Option{fakekafka.InMemoryNetwork()}}
+		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+			isParked := false
+			k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+				if p.Step("publish", func() error { return nil }) == nil {
+					return nil
+				}
+				isParked = true
+				k.Topic("dead").Create(1, fakekafka.With("retention.ms", "3600000"))
+				return k.Topic("dead").Produce(fakekafka.V("parked").At(k.Now().Add(-c.age)))
+			}).AwaitExit(t)
+			k.FastForward(c.skip)
+			if isParked {
+				require.Len(t, k.Topic("dead").Records(), c.left, name)
+			}
+		}
+		explore.Replay(t, s, "drop-connection:job/External/publish#1")
+	}
+}

@@ -87,10 +87,14 @@ func (st *Store) applyRetention(now time.Time) {
 		})
 		return isDue
 	}
-	if st.retention != nil {
-		st.retention(check)
-	} else {
+	if st.retention == nil {
 		check()
+		return
+	}
+	st.retention(check)
+	if st.FastForwards > 0 { // the gate must not withhold the time that the test itself skips
+		skippedOnly := st.started.Add(st.Clock.SkippedBefore(now))
+		st.EachPartition(func(p *Partition) { p.applyRetention(skippedOnly) })
 	}
 }
 
