@@ -77,14 +77,16 @@ func cleanStop(b *testbed) {
 		moment = time.Second / 2
 	)
 	b.startWorking("a")
+	members := 0
 	for range rounds {
 		b.linger(moment, b.doneSoFar()) // the acknowledgement follows the result
+		members = max(members, len(b.g.State().Members))
 		b.event(`instance "a" was stopped when it was idle and all results were visible, and was then started again`)
 		b.meanwhile(func() { _ = b.apps["a"].Restart() })
 		b.input.SendToAllValid()
 		b.awaitResults()
 	}
-	if len(b.g.State().Members) > 1 && !b.service.ExactlyOnce {
+	if max(members, len(b.g.State().Members)) > 1 && !b.service.ExactlyOnce {
 		b.t.Log("servicetest: cannot check for duplicates after a stop, because the members of the instance may repeat input while they join")
 	}
 }

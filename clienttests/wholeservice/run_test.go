@@ -166,6 +166,8 @@ var runs = []run{
 	{name: "drops stale input", relay: relay{hasInvalid: true, dropsStale: true}, only: "BrokenWrites", want: []string{` 1 parked`}, change: invalidFirst},
 	{name: "parks its first input with acks=all", relay: relay{hasInvalid: true}, change: strictWithInvalidFirst, only: "Acks"},
 	{name: "a clean stop of one member", change: strict, only: "CleanStop", not: `cannot check`},
+	{name: "a clean stop with a late member", relay: relay{extraMembers: 1, commitDelay: 400 * time.Millisecond}, change: strict, only: "CleanStop",
+		want: []string{`cannot check for duplicates`}},
 	{name: "a clean stop of two members", only: "CleanStop", want: []string{`cannot check for duplicates`},
 		change: func(t *testing.T, s *servicetest.Service) {
 			s.Strict = true
@@ -271,7 +273,7 @@ var allRuns = flag.Bool("all-runs", false, "also run in real time what usually r
 // TestWholeService runs most rows in virtual time, where a busy machine cannot change a verdict.
 func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
-		all := slices.Concat(runs, churnRuns, crashRuns, reportRuns, batchRuns, []run{panics})
+		all := slices.Concat(runs, churnRuns, crashRuns, reportRuns, batchRuns, encodedRuns, []run{panics})
 		r := all[slices.IndexFunc(all, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
 		if r.change != nil {
@@ -288,7 +290,7 @@ func TestWholeService(t *testing.T) {
 		require.Error(t, err)
 		require.Regexp(t, `OddInput was a record with a null value \(a tombstone\): "key-\d"=null`, string(out))
 	})
-	checkAll(t, slices.DeleteFunc(slices.Concat(runs, reportRuns, batchRuns), func(r run) bool {
+	checkAll(t, slices.DeleteFunc(slices.Concat(runs, reportRuns, batchRuns, encodedRuns), func(r run) bool {
 		if faketime.Enabled {
 			return r.inRealTime
 		}

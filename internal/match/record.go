@@ -46,6 +46,19 @@ type Record struct {
 	key      *keyForm         // likewise
 }
 
+// WithValue returns a record with r's key and headers and another value. It has r's schema registry.
+func (r *Record) WithValue(value []byte) *Record {
+	return &Record{Key: r.Key, Value: value, Headers: r.Headers, schemas: r.schemas}
+}
+
+// DecodedValue returns the JSON form of a value that the schema registry decodes, or nil.
+func (r *Record) DecodedValue() []byte {
+	if !r.encoded() || r.document().err != nil {
+		return nil
+	}
+	return r.doc.source.JSON
+}
+
 // String formats the record as key=value {headers}. It decodes what it can.
 func (r *Record) String() string {
 	r = new(*r) // a list of large records must not keep their parsed values

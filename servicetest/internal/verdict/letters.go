@@ -16,6 +16,11 @@ func Letter(r *match.Record) promise.Letter {
 	for _, h := range r.Headers {
 		letter.Headers = append(letter.Headers, fakekafka.Header(h))
 	}
+	if value := r.DecodedValue(); value != nil { // it may be an encoded envelope
+		for _, part := range (promise.Letter{Record: fakekafka.Record{Value: value}}).Payloads() {
+			letter.Decoded = append(letter.Decoded, part.Value)
+		}
+	}
 	return letter
 }
 
@@ -64,7 +69,7 @@ func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
 func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
 	found := c.catalog.Lookup(r)
 	for _, part := range letter.Payloads() {
-		found = append(found, c.catalog.Lookup(&match.Record{Key: r.Key, Value: part.Value, Headers: r.Headers})...)
+		found = append(found, c.catalog.Lookup(r.WithValue(part.Value))...)
 	}
 	if len(found) == 0 {
 		c.unmatchedLetters++
