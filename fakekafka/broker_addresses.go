@@ -45,7 +45,8 @@ func parseBroker(id int, listen string) (*listener.Addr, error) {
 
 // ListenFunc makes the brokers call listen in place of [net.Listen], with the network "tcp". They
 // call it for each listener whenever a broker or supervised process starts, and close what it
-// returns. The Addr of a listener must have the form HOST:PORT; the broker advertises it.
+// returns. The Addr of a listener must have the form HOST:PORT; the broker advertises it. With
+// TLS it advertises the host of [Listen], which the certificate names, so pass your host there too.
 //
 // [Cluster.DialContext] still dials TCP, so give clients the dialer of your own network.
 func ListenFunc(listen func(network, address string) (net.Listener, error)) Option {

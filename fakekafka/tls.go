@@ -17,7 +17,10 @@ import (
 // [Cluster.ClientTLS] or the files of [Cluster.WriteTLSFiles]. A [DataDir] keeps the CA.
 //
 // Those clients also trust the chains in config.Certificates. For librdkafka, a chain must include
-// its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient.
+// its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient. With
+// [InMemoryNetwork], your certificate must name the host fakekafka.invalid.
+//
+// A result of GetConfigForClient that sets ClientAuth trusts only its own ClientCAs.
 func TLS(config *tls.Config) Option {
 	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }
