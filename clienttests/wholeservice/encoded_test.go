@@ -16,30 +16,56 @@ import (
 )
 
 // A letterFunc returns the dead letter for an input whose output the broker has rejected.
-type letterFunc func(registry *schemaregistry.Registry, input, output []byte) ([]byte, error)
+type letterFunc func(registry *schemaregistry.Registry, in *kgo.Record, output []byte) (*kgo.Record, error)
+
+func encodedLetter(registry *schemaregistry.Registry, format string, args ...any) (*kgo.Record, error) {
+	value, err := registry.Encode("dead-value", fmt.Sprintf(format, args...))
+	return &kgo.Record{Value: value}, err
+}
 
 var encodedRuns = []run{
+	{name: "parks an encoded output", only: "Faults", // its version equals the value of another input
+		change: writesAvro(func(_ *schemaregistry.Registry, _ *kgo.Record, output []byte) (*kgo.Record, error) {
+			return &kgo.Record{Value: output}, nil
+		})},
 	{name: "parks an encoded output in a JSON envelope", only: "Faults",
-		change: writesAvro(func(_ *schemaregistry.Registry, _, output []byte) ([]byte, error) {
-			return json.Marshal(map[string][]byte{"payload": output})
+		change: writesAvro(func(_ *schemaregistry.Registry, _ *kgo.Record, output []byte) (*kgo.Record, error) {
+			value, err := json.Marshal(map[string][]byte{"payload": output})
+			return &kgo.Record{Value: value}, err
+		})},
+	{name: "parks an output as JSON with a copied schema header", only: "Faults",
+		change: writesAvro(func(_ *schemaregistry.Registry, in *kgo.Record, output []byte) (*kgo.Record, error) {
+			header := kgo.RecordHeader{Key: "__value_schema_id", Value: output[:5]}
+			return &kgo.Record{Value: fmt.Appendf(nil, `{"event":{"n":%s}}`, in.Value), Headers: []kgo.RecordHeader{header}}, nil
 		})},
 	{name: "parks an input in an encoded envelope", only: "Faults",
-		change: writesAvro(func(registry *schemaregistry.Registry, input, _ []byte) ([]byte, error) {
-			return registry.Encode("dead-value", fmt.Sprintf(`{"payload":%q}`, input))
+		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+			return encodedLetter(registry, `{"payload":%q}`, in.Value)
 		})},
-	{name: "parks an encoded envelope without its record", only: "Faults", fails: true, want: []string{anInput + `has no output`, `1 dead letter could not be matched`},
-		change: writesAvro(func(registry *schemaregistry.Registry, _, _ []byte) ([]byte, error) {
-			return registry.Encode("dead-value", `{"payload":"rejected"}`)
+	{name: "parks an input's place in an encoded envelope", only: "Faults",
+		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+			return encodedLetter(registry, `{"payload":"","topic":"in","partition":%d,"offset":%d}`, in.Partition, in.Offset)
+		})},
+	{name: "parks an encoded envelope without its record", only: "Faults", fails: true,
+		want: []string{anInput + `has no output`, `1 dead letter could not be matched`},
+		change: writesAvro(func(registry *schemaregistry.Registry, _ *kgo.Record, _ []byte) (*kgo.Record, error) {
+			return encodedLetter(registry, `{"payload":"rejected"}`)
 		})},
 }
+
+const (
+	numberSchema = `{"type":"record","name":"Number","fields":[{"name":"n","type":"int"},{"name":"version","type":"string","default":"1"}]}`
+	letterSchema = `{"type":"record","name":"Letter","fields":[{"name":"payload","type":"string"},{"name":"topic","type":"string","default":""},
+		{"name":"partition","type":"int","default":0},{"name":"offset","type":"long","default":0}]}`
+)
 
 // writesAvro replaces the relay with one that encodes its output, and parks a rejected record.
 func writesAvro(letterFor letterFunc) func(*testing.T, *servicetest.Service) {
 	return func(_ *testing.T, s *servicetest.Service) {
 		s.Setup = func(t testing.TB, k *fakekafka.Cluster, s *servicetest.Service) {
 			registry := schemaregistry.Start(t, k)
-			registry.Register("out-value", "AVRO", `{"type":"record","name":"Number","fields":[{"name":"n","type":"int"}]}`)
-			registry.Register("dead-value", "AVRO", `{"type":"record","name":"Letter","fields":[{"name":"payload","type":"string"}]}`)
+			registry.Register("out-value", "AVRO", numberSchema)
+			registry.Register("dead-value", "AVRO", letterSchema)
 			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
 				return k.Go(name, avroRelay{registry, letterFor}.run)
 			}
@@ -78,9 +104,10 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 	if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil {
 		return nil
 	}
-	letter, err := r.letterFor(r.registry, in.Value, output)
+	letter, err := r.letterFor(r.registry, in, output)
 	if err != nil {
 		return err
 	}
-	return cl.ProduceSync(ctx, &kgo.Record{Topic: "dead", Key: in.Key, Value: letter}).FirstErr()
+	letter.Topic, letter.Key = "dead", in.Key
+	return cl.ProduceSync(ctx, letter).FirstErr()
 }

@@ -16,18 +16,19 @@ func Letter(r *match.Record) promise.Letter {
 	for _, h := range r.Headers {
 		letter.Headers = append(letter.Headers, fakekafka.Header(h))
 	}
-	if value := r.DecodedValue(); value != nil { // it may be an encoded envelope
-		for _, part := range (promise.Letter{Record: fakekafka.Record{Value: value}}).Payloads() {
-			letter.Decoded = append(letter.Decoded, part.Value)
-		}
-	}
 	return letter
 }
 
 // addLetter credits a dead letter to the input that it names or contains, or else to an output.
 func (c *Checker) addLetter(r *match.Record) {
 	letter := Letter(r)
-	switch candidates := c.origins(letter); len(candidates) {
+	candidates := c.origins(letter)
+	// An encoded output is no envelope, even if it has the input's value in a field.
+	if value := r.DecodedValue(); value != nil && len(candidates) == 0 && len(c.catalog.Lookup(r)) == 0 {
+		letter.Value = value
+		candidates = c.origins(letter)
+	}
+	switch len(candidates) {
 	case 0:
 		c.parkOutput(r, letter)
 	case 1:
@@ -69,7 +70,9 @@ func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
 func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
 	found := c.catalog.Lookup(r)
 	for _, part := range letter.Payloads() {
-		found = append(found, c.catalog.Lookup(r.WithValue(part.Value))...)
+		// A copied header with a schema ID makes a plain part look encoded, so both readings count.
+		plain := &match.Record{Key: r.Key, Value: part.Value, Headers: r.Headers}
+		found = slices.Concat(found, c.catalog.Lookup(plain), c.catalog.Lookup(r.WithValue(part.Value)))
 	}
 	if len(found) == 0 {
 		c.unmatchedLetters++
