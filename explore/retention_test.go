@@ -85,29 +85,31 @@ func TestRetentionIsKeptForRecordsThatOnlyAFaultCauses(t *testing.T) {
 func TestCheckBeforeRetentionIsDueKeepsThePause(t *testing.T) {
 	s := shortRetention(func(t testing.TB, k *fakekafka.Cluster, app *fakekafka.App) {
 		app.AwaitExit(t)
-		k.FastForward(40 * time.Second) // the first check comes after 30 seconds
+		time.Sleep(40 * time.Second) // the first check comes after 30 seconds
 		require.Len(t, k.Topic("out").Records(), 2)
 	})
 	s.Options = []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1, fakekafka.With("retention.ms", "60000"))}
 	explore.Replay(t, s, secondWriteFails)
 }
 
-func TestFastForwardExpiresRecordsThatTheRunWithoutFaultsGivesNoSignOf(t *testing.T) {
+func TestFastForwardExpiresRecordsOfATopicThatOnlyAFaultCreates(t *testing.T) {
 	for name, c := range map[string]struct {
-		age, skip time.Duration
-		left      int
+		delay, age, skip time.Duration
+		left             int
 	}{
-		"a long skip":      {0, 2 * time.Hour, 0},
-		"an old timestamp": {2 * time.Hour, 10 * time.Minute, 0},
-		"a short skip":     {0, 10 * time.Minute, 1},
+		"a long skip":      {skip: 2 * time.Hour},
+		"a late write":     {delay: 10 * time.Minute, skip: 66 * time.Minute},
+		"an old timestamp": {age: 2 * time.Hour, skip: 10 * time.Minute},
+		"a short skip":     {skip: 10 * time.Minute, left: 1},
 	} {
-		s := explore.Scenario{Options: []fakekafka.Option{fakekafka.InMemoryNetwork()}}
+		s := explore.Scenario{Options: []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.WaitLimit(time.Hour)}}
 		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
 			isParked := false
 			k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
 				if p.Step("publish", func() error { return nil }) == nil {
 					return nil
 				}
+				time.Sleep(c.delay)
 				isParked = true
 				k.Topic("dead").Create(1, fakekafka.With("retention.ms", "3600000"))
 				return k.Topic("dead").Produce(fakekafka.V("parked").At(k.Now().Add(-c.age)))

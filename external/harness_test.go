@@ -69,7 +69,7 @@ type hooks struct {
 	h *harness
 }
 
-func (hooks) GateRetention(check func() bool) { check() }
+func (hooks) GateRetention(_ bool, check func() bool) { check() }
 
 func (hooks) WaitEnded(bool) {}
 

@@ -98,12 +98,12 @@ func (*fakeSearch) Limit(d time.Duration) (context.Context, context.CancelFunc) 
 	return context.WithTimeout(context.Background(), d)
 }
 
-func (*fakeSearch) Started(core.Process, core.Controls) {}
-func (*fakeSearch) GateRetention(check func() bool)     { check() }
-func (*fakeSearch) HasFaults() bool                     { return true }
-func (*fakeSearch) Stopping() bool                      { return false }
-func (*fakeSearch) HidesGuests(string) bool             { return false }
-func (s *fakeSearch) Disturbing() bool                  { return s.disturbing.Load() }
+func (*fakeSearch) Started(core.Process, core.Controls)     {}
+func (*fakeSearch) GateRetention(_ bool, check func() bool) { check() }
+func (*fakeSearch) HasFaults() bool                         { return true }
+func (*fakeSearch) Stopping() bool                          { return false }
+func (*fakeSearch) HidesGuests(string) bool                 { return false }
+func (s *fakeSearch) Disturbing() bool                      { return s.disturbing.Load() }
 
 func (s *fakeSearch) WaitEnded(expired bool) {
 	s.mu.Lock()

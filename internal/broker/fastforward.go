@@ -37,9 +37,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	c.Loop.Do(func() {
 		target = c.Clock.Now().Add(d)
 		atRisk = c.Txns.BeginSkip(target)
-		c.Meta.FastForwards++
 	})
-	defer c.Loop.Do(func() { c.Meta.FastForwards-- })
 	if len(atRisk) > 0 {
 		c.Txns.AwaitEnds(atRisk, d, c.Servers)
 		quiesce()

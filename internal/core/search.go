@@ -30,7 +30,7 @@ type Run interface {
 	// WaitEnded is called when a wait succeeds, or reaches the deadline of its context.
 	WaitEnded(expired bool)
 	// GateRetention is the cluster's metadata.RetentionGate.
-	GateRetention(check func() (isDue bool))
+	GateRetention(hasSkipped bool, check func() (isDue bool))
 	// HasFaults reports whether the run's schedule has any.
 	HasFaults() bool
 	// Disturbing reports whether the search has added a member to a group, and the group has yet to

@@ -76,8 +76,9 @@ func (st *Store) EachPartition(fn func(*Partition)) {
 
 // A RetentionGate is called on the control loop in place of each periodic retention check. It skips
 // the check or calls it. The check reports whether retention is due: it has removed a segment, or the
-// cluster has outlived the retention.ms of a log, even of an empty one.
-type RetentionGate func(check func() (isDue bool))
+// cluster has outlived the retention.ms of a log, even of an empty one. hasSkipped reports whether
+// FastForward has moved the clock.
+type RetentionGate func(hasSkipped bool, check func() (isDue bool))
 
 func (st *Store) applyRetention(now time.Time) {
 	check := func() (isDue bool) {
@@ -87,14 +88,10 @@ func (st *Store) applyRetention(now time.Time) {
 		})
 		return isDue
 	}
-	if st.retention == nil {
+	if st.retention != nil {
+		st.retention(st.Clock.SkippedBefore(now) > 0, check)
+	} else {
 		check()
-		return
-	}
-	st.retention(check)
-	if st.FastForwards > 0 { // the gate must not withhold the time that the test itself skips
-		skippedOnly := st.started.Add(st.Clock.SkippedBefore(now))
-		st.EachPartition(func(p *Partition) { p.applyRetention(skippedOnly) })
 	}
 }
 

@@ -43,8 +43,6 @@ type Store struct {
 	Codecs concurrent.Pool
 	// Features holds the finalized levels that were changed. SetFeatures replaces the whole map.
 	Features concurrent.Pointer[map[string]int16]
-	// FastForwards counts the calls of FastForward in progress. Only the control loop uses it.
-	FastForwards int
 
 	current       concurrent.Pointer[Snapshot]
 	firstID       int32

@@ -31,9 +31,9 @@ func (h hooks) HasFaults() bool { return len(h.r.Schedule) > 0 }
 
 // GateRetention keeps the time that the search adds, in its faults and in its waits after Test, from
 // deleting records. Retention stays in force for a test that may rely on it: one in which it is
-// due without faults.
-func (h hooks) GateRetention(check func() (isDue bool)) {
-	isWanted := !h.HasFaults() || h.r.Baseline.UsesRetention
+// due without faults, or one that has skipped time.
+func (h hooks) GateRetention(hasSkipped bool, check func() (isDue bool)) {
+	isWanted := !h.HasFaults() || hasSkipped || h.r.Baseline.UsesRetention
 	if isWanted && !h.r.returned.Load() && check() {
 		h.r.usedRetention.Store(true)
 	}
