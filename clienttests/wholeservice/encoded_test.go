@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -46,6 +47,10 @@ var encodedRuns = []run{
 		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
 			return encodedLetter(registry, `{"payload":"","topic":"in","partition":%d,"offset":%d}`, in.Partition, in.Offset)
 		})},
+	{name: "parks an input and reports it in an encoded envelope", relay: relay{hasInvalid: true}, only: "Backlog",
+		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+			return encodedLetter(registry, `{"payload":%q}`, in.Value)
+		})},
 	{name: "parks an encoded envelope without its record", only: "Faults", fails: true,
 		want: []string{anInput + `has no output`, `1 dead letter could not be matched`},
 		change: writesAvro(func(registry *schemaregistry.Registry, _ *kgo.Record, _ []byte) (*kgo.Record, error) {
@@ -59,15 +64,20 @@ const (
 		{"name":"partition","type":"int","default":0},{"name":"offset","type":"long","default":0}]}`
 )
 
-// writesAvro replaces the relay with one that encodes its output, and parks a rejected record.
+// writesAvro replaces the relay with one that encodes its output, and parks a rejected record. It
+// parks an input without an output twice: unchanged, and as letterFor returns it.
 func writesAvro(letterFor letterFunc) func(*testing.T, *servicetest.Service) {
 	return func(_ *testing.T, s *servicetest.Service) {
+		isInvalid := func(in *kgo.Record) bool {
+			i, _ := strconv.Atoi(string(in.Value))
+			return s.Output(i) == nil
+		}
 		s.Setup = func(t testing.TB, k *fakekafka.Cluster, s *servicetest.Service) {
 			registry := schemaregistry.Start(t, k)
 			registry.Register("out-value", "AVRO", numberSchema)
 			registry.Register("dead-value", "AVRO", letterSchema)
 			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-				return k.Go(name, avroRelay{registry, letterFor}.run)
+				return k.Go(name, avroRelay{registry, letterFor, isInvalid}.run)
 			}
 		}
 	}
@@ -76,6 +86,7 @@ func writesAvro(letterFor letterFunc) func(*testing.T, *servicetest.Service) {
 type avroRelay struct {
 	registry  *schemaregistry.Registry
 	letterFor letterFunc
+	isInvalid func(*kgo.Record) bool
 }
 
 func (r avroRelay) run(ctx context.Context, p *fakekafka.Process) error {
@@ -101,7 +112,10 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 	if err != nil {
 		return err
 	}
-	if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil {
+	var letters []*kgo.Record
+	if r.isInvalid(in) {
+		letters = append(letters, &kgo.Record{Topic: "dead", Key: in.Key, Value: in.Value})
+	} else if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil {
 		return nil
 	}
 	letter, err := r.letterFor(r.registry, in, output)
@@ -109,5 +123,5 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 		return err
 	}
 	letter.Topic, letter.Key = "dead", in.Key
-	return cl.ProduceSync(ctx, letter).FirstErr()
+	return cl.ProduceSync(ctx, append(letters, letter)...).FirstErr()
 }

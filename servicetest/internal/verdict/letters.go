@@ -23,15 +23,19 @@ func Letter(r *match.Record) promise.Letter {
 func (c *Checker) addLetter(r *match.Record) {
 	letter := Letter(r)
 	candidates := c.origins(letter)
+	value := r.DecodedValue()
 	// An encoded output is no envelope, even if it has the input's value in a field.
-	if value := r.DecodedValue(); value != nil && len(candidates) == 0 && len(c.catalog.Lookup(r)) == 0 {
+	isEncodedEnvelope := value != nil && len(candidates) == 0 && len(c.catalog.Lookup(r)) == 0
+	if isEncodedEnvelope {
 		letter.Value = value
 		candidates = c.origins(letter)
 	}
-	switch len(candidates) {
-	case 0:
+	switch {
+	case len(candidates) == 0:
 		c.parkOutput(r, letter)
-	case 1:
+	// An encoded envelope may be a report beside the dead letter. Like a letter that fits several
+	// inputs, it excuses a missing result but is never a duplicate.
+	case len(candidates) == 1 && !isEncodedEnvelope:
 		in := candidates[0]
 		in.letters++
 		if !c.isDisturbed && !in.HasResult() {
