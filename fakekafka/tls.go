@@ -20,7 +20,8 @@ import (
 // its root CA. They do not trust a certificate from GetCertificate or GetConfigForClient. With
 // [InMemoryNetwork], your certificate must name the host fakekafka.invalid.
 //
-// A result of GetConfigForClient that sets ClientAuth trusts only its own ClientCAs.
+// A result of GetConfigForClient that sets ClientAuth trusts only its own ClientCAs. If it has none,
+// [MutualTLS] adds the generated CA.
 func TLS(config *tls.Config) Option {
 	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }

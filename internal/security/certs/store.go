@@ -156,6 +156,8 @@ func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType, versions ...u
 			}
 			if given.ClientAuth == tls.NoClientCert {
 				own.ClientAuth, own.ClientCAs = c.ClientAuth, c.ClientCAs
+			} else if auth != tls.NoClientCert && own.ClientCAs == nil {
+				own.ClientCAs = s.withCA(nil, own.ClientAuth)
 			}
 			return own, nil
 		}
