@@ -29,12 +29,13 @@ type account struct {
 	ownerStart *int64
 
 	readers    []*reader
-	sweepAt    int   // the number of readers at which closed ones are retired
-	deliveries       // to retired readers that were the group's
-	maybe      spans // may have reached the group
-	listed     int64 // the latest result of an owner's ListOffsets
-	listedOn   Conn  // the connection of that request
-	redirected int64 // the offset of a later fetch on it that was sent to a follower, or -1
+	sweepAt    int     // the number of readers at which closed ones are retired
+	deliveries         // to retired readers that were the group's
+	maybe      spans   // may have reached the group
+	listed     int64   // the latest result of an owner's ListOffsets
+	listedOn   Conn    // the connection of that request
+	listedIn   *period // the period of that request
+	redirected int64   // the offset of a later fetch on it that was sent to a follower, or -1
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 

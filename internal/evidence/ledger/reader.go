@@ -17,6 +17,8 @@ type reader struct {
 
 	// mayBeStale means that its only request in this period may have been sent in an earlier one.
 	mayBeStale bool
+	// askedIn is the earlier period in which its latest request may have been sent, or nil.
+	askedIn *period
 
 	isolation isolation
 
@@ -212,9 +214,8 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	a.groupLevels.add(r.isolation)
 	first := !r.started || r.period != a.owner
 	sent, next := response{Span: read, period: a.owner}, f.Next
-	if first && r.started && f.Offset == r.next && f.Offset != a.committed {
-		// The request may be from the earlier period, so the next one has its position checked too.
-		sent.period, sent.listed, next = r.period, a.mayPrecedeLookup(f), f.Offset
+	if earlier := r.earlierPeriodOf(f, first); earlier != nil { // the next request has its position checked too
+		sent.period, sent.listed, next = earlier, a.mayPrecedeLookup(f), f.Offset
 	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
 	startsAtStale := *a.ownerStart == noStart && f.Offset == a.staleCommit
@@ -249,4 +250,19 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.start, r.next, r.late = min(r.start, f.Offset), next, response{}
 	a.record(&r.sent, read)
 	r.await(sent)
+}
+
+// earlierPeriodOf returns the earlier period in which an owner's request may have been sent, or nil.
+// It remembers that period for the later reads of a request that waits.
+func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
+	a := r.a
+	switch {
+	case isFirstInPeriod && r.started && f.Offset == r.next && f.Offset != a.committed:
+		r.askedIn = r.period
+	case isFirstInPeriod || f.First:
+		r.askedIn = nil
+	case a.listedIn == a.owner: // the client has looked up its new position before this read
+		r.askedIn = nil
+	}
+	return r.askedIn
 }

@@ -100,7 +100,7 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
-		a.listed, a.listedOn, a.redirected = offset, conn, -1
+		a.listed, a.listedOn, a.listedIn, a.redirected = offset, conn, a.owner, -1
 		a.markListed(offset)
 		for _, r := range a.readers {
 			r.markListed(offset)

@@ -194,6 +194,36 @@ func TestLateRequestIsNoEvidenceForAReset(t *testing.T) {
 	}
 }
 
+// Such a request can also wait for a record, which librdkafka discards before it resets its position.
+func TestLateRequestThatWaitsIsNoEvidenceForAReset(t *testing.T) {
+	for name, c := range map[string]struct{ listedBefore, listedAfter, isProven bool }{
+		"a reset":                       {listedAfter: true},
+		"a position that has outlasted": {isProven: true},
+		"a query of the watermarks":     {listedBefore: true, listedAfter: true, isProven: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, conn := fetchedFrom(0)
+			conn.fetch(10, 10)
+			m.rebalanceEagerly()
+			if c.listedBefore {
+				m.w.p.Listed(conn.last.Conn, conn.last.Client, 10)
+			}
+			conn.fetch(10, 10)
+			m.w.end = 11
+			conn.complete(11)
+			if c.listedAfter {
+				m.w.p.Listed(conn.last.Conn, conn.last.Client, 11)
+			}
+			conn.fetch(11, 11)
+			if c.isProven {
+				require.Empty(t, m.Skipped())
+			} else {
+				requireCannotCheck(t, m.Skipped(), "offset 10")
+			}
+		})
+	}
+}
+
 func TestPositionThatOutlastsARebalanceIsNoSkip(t *testing.T) {
 	m, c := fetchedFrom(0)
 	m.rebalanceEagerly()
