@@ -34,7 +34,7 @@ type account struct {
 	maybe      spans   // may have reached the group
 	listed     int64   // the latest result of an owner's ListOffsets
 	listedOn   Conn    // the connection of that request
-	listedIn   *period // the period of that request
+	listedIn   *period // the period of its latest lookup, even one of the log start
 	redirected int64   // the offset of a later fetch on it that was sent to a follower, or -1
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64

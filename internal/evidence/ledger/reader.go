@@ -256,8 +256,10 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 // It remembers that period for the later reads of a request that waits.
 func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
 	a := r.a
+	// After a request that may have been late, r.next is still that request's offset.
+	continues := f.Offset == r.next || (r.askedIn != nil && f.Offset == r.sent.end())
 	switch {
-	case isFirstInPeriod && r.started && f.Offset == r.next && f.Offset != a.committed:
+	case isFirstInPeriod && r.started && continues && f.Offset != a.committed:
 		r.askedIn = r.period
 	case isFirstInPeriod || f.First:
 		r.askedIn = nil

@@ -109,6 +109,15 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	}
 }
 
+// ListedStart records that a client has looked up the log start offset.
+func (p *Partition) ListedStart(client Client) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range p.owned[client] {
+		a.listedIn = a.owner
+	}
+}
+
 // Redirected records that the leader has sent a client's fetch from an offset to a follower.
 func (p *Partition) Redirected(conn Conn, client Client, offset int64) {
 	p.mu.Lock()

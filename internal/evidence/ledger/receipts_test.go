@@ -224,6 +224,35 @@ func TestLateRequestThatWaitsIsNoEvidenceForAReset(t *testing.T) {
 	}
 }
 
+func TestFetchThatFollowsALookupOfTheStartIsNotLate(t *testing.T) {
+	w := newWorld()
+	w.end = 0
+	m, c := w.join("g", "m", "c"), w.dial("c").fetch(0, 0)
+	m.rebalanceEagerly()
+	w.p.ListedStart(c.last.Client)
+	c.fetch(0, 0)
+	w.end = 3
+	c.complete(3)
+	w.p.Listed(c.last.Conn, c.last.Client, 3) // the application queries the watermarks
+	c.fetch(3, 3)
+	require.Empty(t, m.Skipped())
+}
+
+func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
+	m, c := fetchedFrom(0)
+	c.fetch(10, 10)
+	m.rebalanceEagerly()
+	c.fetch(10, 10)
+	m.w.end = 11
+	c.complete(11)
+	m.rebalanceEagerly()
+	m.w.end = 15
+	c.fetch(11, 15)
+	m.w.p.Listed(c.last.Conn, c.last.Client, 15)
+	c.fetch(15, 15)
+	requireCannotCheck(t, m.Skipped(), "offsets 11-14")
+}
+
 func TestPositionThatOutlastsARebalanceIsNoSkip(t *testing.T) {
 	m, c := fetchedFrom(0)
 	m.rebalanceEagerly()
