@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
@@ -158,7 +159,13 @@ public final class Consumers {
 
         private void rewind() {
             Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
-            consumer.committed(consumer.assignment()).forEach((partition, committed) -> {
+            Map<TopicPartition, OffsetAndMetadata> offsets;
+            try {
+                offsets = consumer.committed(consumer.assignment());
+            } catch (UnknownMemberIdException e) {
+                return; // A script has removed the member meanwhile. The next commit tries again.
+            }
+            offsets.forEach((partition, committed) -> {
                 if (committed != null && committed.offset() > 0) {
                     starts.put(partition, new OffsetAndMetadata(0));
                 }
