@@ -73,11 +73,11 @@ require (
 require (
 	github.com/davecgh/go-spew v1.1.1 // indirect
 	github.com/eapache/go-resiliency v1.7.0 // indirect
-	github.com/fakekafka/fakekafka v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/hashicorp/go-uuid v1.0.3 // indirect
 	github.com/jcmturner/aescts/v2 v2.0.0 // indirect
 	github.com/jcmturner/dnsutils/v2 v2.0.0 // indirect

@@ -8,8 +8,8 @@ replace github.com/fakekafka/fakekafka => ../
 replace github.com/fakekafka/fakekafka/clients/kgotest => ../clients/kgotest
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
 	github.com/klauspost/compress v1.20.5
 	github.com/pierrec/lz4/v4 v4.1.34
 	github.com/stretchr/testify v1.12.1

@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/stretchr/testify v1.12.1
 	github.com/twmb/avro v1.8.0
@@ -37,10 +37,10 @@ require (
 
 require (
 	github.com/IBM/sarama v1.62.0
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106064717-675931d35554
-	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/klauspost/compress v1.20.5 // indirect
 	github.com/pierrec/lz4/v4 v4.1.34 // indirect
 	github.com/segmentio/kafka-go v0.4.51

@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/stretchr/testify v1.9.0
 	github.com/twmb/franz-go v1.20.1
 	github.com/twmb/franz-go/pkg/kadm v1.17.1

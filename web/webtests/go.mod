@@ -7,7 +7,7 @@ replace github.com/fakekafka/fakekafka => ../../
 require (
 	github.com/chromedp/cdproto v0.161.4
 	github.com/chromedp/chromedp v0.24.8
-	github.com/fakekafka/fakekafka v0.0.0-20270106064717-675931d35554
+	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/getkin/kin-openapi v0.154.0
 	github.com/stretchr/testify v1.12.1
 	github.com/tidwall/gjson v1.21.3
