@@ -1,7 +1,7 @@
 // This module keeps the recordings out of the root module's download.
 module github.com/fakekafka/fakekafka/conformance
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/fakekafka/fakekafka => ../
 
@@ -10,13 +10,13 @@ replace github.com/fakekafka/fakekafka/clients/kgotest => ../clients/kgotest
 require (
 	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
 	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
-	github.com/klauspost/compress v1.20.5
-	github.com/pierrec/lz4/v4 v4.1.34
+	github.com/klauspost/compress v1.21.1
+	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/stretchr/testify v1.12.1
-	github.com/twmb/franz-go v1.22.5
+	github.com/twmb/franz-go v1.22.6
 	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3
-	golang.org/x/sync v0.21.0
+	golang.org/x/sync v0.25.0
 )
 
 require (

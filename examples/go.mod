@@ -1,16 +1,23 @@
 module github.com/fakekafka/fakekafka/examples
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/fakekafka/fakekafka => ../
 
 require (
+	github.com/IBM/sarama v1.63.0
 	github.com/fakekafka/fakekafka v0.0.0-20270106065800-8edbbd31ed61
-	github.com/jackc/pgx/v5 v5.13.0
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106065800-8edbbd31ed61
+	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106065800-8edbbd31ed61
+	github.com/jackc/pgx/v5 v5.14.1
+	github.com/segmentio/kafka-go v0.4.51
 	github.com/stretchr/testify v1.12.1
-	github.com/twmb/avro v1.8.0
-	github.com/twmb/franz-go v1.22.5
+	github.com/twmb/avro v1.12.1
+	github.com/twmb/franz-go v1.22.6
 	github.com/twmb/franz-go/pkg/kadm v1.20.1
+	golang.org/x/sync v0.25.0
 )
 
 require (
@@ -21,36 +28,26 @@ require (
 	github.com/hashicorp/go-uuid v1.0.3 // indirect
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
-	github.com/jackc/puddle/v2 v2.2.3 // indirect
+	github.com/jackc/puddle/v2 v2.2.4 // indirect
 	github.com/jcmturner/aescts/v2 v2.0.0 // indirect
 	github.com/jcmturner/dnsutils/v2 v2.0.0 // indirect
 	github.com/jcmturner/gofork v1.7.6 // indirect
 	github.com/jcmturner/gokrb5/v8 v8.4.4 // indirect
 	github.com/jcmturner/rpc/v2 v2.0.3 // indirect
+	github.com/klauspost/compress v1.21.1 // indirect
+	github.com/pierrec/lz4/v4 v4.2.1 // indirect
 	github.com/rcrowley/go-metrics v0.0.0-20250401214520-65e299d6c5c9 // indirect
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // indirect
-	golang.org/x/crypto v0.59.0 // indirect
-	golang.org/x/net v0.63.0 // indirect
-	golang.org/x/sys v0.50.0 // indirect
-	google.golang.org/protobuf v1.34.2 // indirect
-)
-
-require (
-	github.com/IBM/sarama v1.62.0
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270106065800-8edbbd31ed61
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270106065800-8edbbd31ed61
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270106065800-8edbbd31ed61
-	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270106065800-8edbbd31ed61
-	github.com/klauspost/compress v1.20.5 // indirect
-	github.com/pierrec/lz4/v4 v4.1.34 // indirect
-	github.com/segmentio/kafka-go v0.4.51
 	github.com/tidwall/btree v1.7.0 // indirect
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3 // indirect
 	github.com/xdg-go/scram v1.4.1 // indirect
 	github.com/xdg-go/stringprep v1.0.5 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
-	golang.org/x/sync v0.25.0
-	golang.org/x/text v0.44.0 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
+	google.golang.org/protobuf v1.34.2 // indirect
 )
 
 replace github.com/fakekafka/fakekafka/realkafka => ../realkafka

@@ -40,7 +40,7 @@ jobs:
           fetch-depth: 0 # for the released and the required commits
       - uses: actions/setup-go@v6
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           check-latest: true
           cache-dependency-path: '**/go.sum'
       - uses: actions/setup-java@v5
@@ -75,8 +75,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {os: macos-latest, go: '1.26'}
-          - {os: windows-latest, go: '1.26'}
+          - {os: macos-latest, go: '1.27'}
+          - {os: windows-latest, go: '1.27'}
           - {os: ubuntu-latest, go: stable}
     env:
       GOWORK: 'off'

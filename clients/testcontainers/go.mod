@@ -1,6 +1,6 @@
 module github.com/fakekafka/fakekafka/clients/testcontainers
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/fakekafka/fakekafka => ../../
 

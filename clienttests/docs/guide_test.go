@@ -252,7 +252,7 @@ func TestServices(t *testing.T) {
 
 // goTestAsUser makes dir a module that uses the workspace, and returns the output of go test in it.
 func goTestAsUser(t *testing.T, dir string, args ...string) string {
-	writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
+	writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.27.0\n")
 	joinWorkspace(t, dir)
 	out, err := goTestIn(t, dir, args...)
 	require.NoError(t, err, out)

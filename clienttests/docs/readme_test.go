@@ -39,7 +39,7 @@ func TestReadme(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
+			writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.27.0\n")
 			joinWorkspace(t, dir)
 			for _, file := range files {
 				writeFile(t, dir, file[1], strings.ReplaceAll(file[2], c.old, c.new))

@@ -49,7 +49,7 @@ func TestReplacementForAContainerInGo(t *testing.T) {
 	t.Parallel()
 	testMain := containerBlocks(t, "dockertest or gnomock in Go", 1)[0]
 	dir := t.TempDir()
-	writeFile(t, dir, "go.mod", "module example.com/orders\n\ngo 1.26.0\n")
+	writeFile(t, dir, "go.mod", "module example.com/orders\n\ngo 1.27.0\n")
 	writeFile(t, dir, "orders_test.go", containerUser)
 	joinWorkspace(t, dir)
 	const written = `fakekafka.Version("2.8")`
@@ -133,7 +133,7 @@ func TestContainerSnippets(t *testing.T) {
 	require.NoError(t, err)
 
 	dir := t.TempDir()
-	writeFile(t, dir, "go.mod", "module example.com/orders\n\ngo 1.26.0\n")
+	writeFile(t, dir, "go.mod", "module example.com/orders\n\ngo 1.27.0\n")
 	writeFile(t, dir, "compose.yaml", composeFile)
 	writeFile(t, dir, "orders_test.go", string(tests))
 	writeFile(t, dir, "page_test.go", fmt.Sprintf(containerSnippets,

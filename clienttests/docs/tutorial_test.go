@@ -31,7 +31,7 @@ func TestTutorial(t *testing.T) {
 	page, err := os.ReadFile("../../docs/tutorial.md")
 	require.NoError(t, err)
 	module := t.TempDir()
-	writeFile(t, module, "go.mod", "module example.com/billing/kafkatest\n\ngo 1.26.0\n")
+	writeFile(t, module, "go.mod", "module example.com/billing/kafkatest\n\ngo 1.27.0\n")
 	joinWorkspace(t, module)
 	dir := module
 	var results []string

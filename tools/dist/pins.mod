@@ -3,43 +3,39 @@
 
 module github.com/fakekafka/fakekafka
 
-go 1.26.0
+go 1.27.0
 
 require (
+	github.com/KimMachineGun/automemlimit v1.0.2
 	github.com/bufbuild/protocompile v0.14.1
 	github.com/cockroachdb/datadriven v1.0.3
-	github.com/compose-spec/compose-go/v2 v2.16.2
+	github.com/compose-spec/compose-go/v2 v2.18.0
 	github.com/gofrs/flock v0.13.2
-	github.com/klauspost/compress v1.21.0
-	github.com/pierrec/lz4/v4 v4.2.0
+	github.com/klauspost/compress v1.21.1
+	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.1
+	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
-	github.com/sirupsen/logrus v1.10.2
+	github.com/sirupsen/logrus v1.10.3
 	github.com/stretchr/testify v1.12.1
-	github.com/twmb/avro v1.11.0
+	github.com/tidwall/btree v1.8.2
+	github.com/twmb/avro v1.12.1
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 	github.com/xdg-go/scram v1.4.1
 	go.yaml.in/yaml/v4 v4.0.0
 	golang.org/x/sync v0.25.0
 	golang.org/x/sys v0.51.0
-	google.golang.org/protobuf v1.36.12
-	mvdan.cc/sh/v3 v3.15.0
-)
-
-require (
-	github.com/KimMachineGun/automemlimit v1.0.2
-	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.0
-	github.com/tidwall/btree v1.8.2
 	golang.org/x/text v0.45.0
 	golang.org/x/time v0.16.0
+	google.golang.org/protobuf v1.36.12
+	mvdan.cc/sh/v3 v3.15.0
 	software.sslmate.com/src/go-pkcs12 v0.8.0
 )
 
 require (
-	github.com/distribution/reference v0.6.0 // indirect
+	github.com/distribution/reference v0.7.0 // indirect
 	github.com/docker/go-connections v0.8.2 // indirect
-	github.com/docker/go-units v0.5.0 // indirect
 	github.com/go-viper/mapstructure/v2 v2.6.0 // indirect
-	github.com/mattn/go-shellwords v1.0.18 // indirect
+	github.com/mattn/go-shellwords v1.0.19 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/pbnjay/memory v0.0.0-20210728143218-7b4eea64cf58 // indirect
 	github.com/pmezard/go-difflib v1.0.0 // indirect

@@ -591,33 +591,20 @@ func (p *project) godebugSource() modFile {
 	return p.module
 }
 
-// neededGodebug has the settings that must be 0, and the release from which that is their default.
-var neededGodebug = []struct {
-	key     string
-	release int
-}{
-	{"asynctimerchan", 23}, // synctest panics with older timers
-	{"httpmuxgo121", 22},   // the routes of the HTTP API and the schema registry have methods and wildcards
-}
-
-// keepNeededGodebug overrides the user's settings that would break a part of fakekafka.
+// keepNeededGodebug overrides the user's settings if they select the ServeMux of Go 1.21. The routes of
+// the HTTP API and the schema registry have methods and wildcards, which it lacks.
 func (p *project) keepNeededGodebug() {
+	const needed = "httpmuxgo121=0"
+	hasKey := func(s string) bool { return strings.HasPrefix(s, "httpmuxgo121=") }
+	isOlderDefault := func(s string) bool {
+		v, isDefault := strings.CutPrefix(s, "default=go")
+		return isDefault && releaseOf("go "+v) < 22
+	}
 	for _, f := range []*modFile{&p.module, &p.workspace} {
-		for _, needed := range neededGodebug {
-			setting := needed.key + "=0"
-			hasKey := func(s string) bool { return strings.HasPrefix(s, needed.key+"=") }
-			isOlderDefault := func(s string) bool {
-				v, isDefault := strings.CutPrefix(s, "default=go")
-				return isDefault && releaseOf("go "+v) < needed.release
-			}
-			differs := slices.ContainsFunc(f.godebug, hasKey) || slices.ContainsFunc(f.godebug, isOlderDefault)
-			if !differs || slices.Contains(f.godebug, setting) {
-				continue
-			}
-			f.godebug = append(slices.DeleteFunc(f.godebug, hasKey), setting)
-			if line := "godebug " + setting; !slices.Contains(p.keptGodebug, line) {
-				p.keptGodebug = append(p.keptGodebug, line)
-			}
+		differs := slices.ContainsFunc(f.godebug, hasKey) || slices.ContainsFunc(f.godebug, isOlderDefault)
+		if differs && !slices.Contains(f.godebug, needed) {
+			f.godebug = append(slices.DeleteFunc(f.godebug, hasKey), needed)
+			p.keptGodebug = []string{"godebug " + needed}
 		}
 	}
 }

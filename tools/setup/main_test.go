@@ -69,11 +69,11 @@ func stubCheckout(t *testing.T) tree {
 	source, err := os.ReadFile("main.go")
 	require.NoError(t, err)
 	module := func(folder, requires string) string {
-		return fmt.Sprintf("module %s%s\n\ngo 1.26.0\n\nrequire %s v1.1.0\n", rootModule, folder, requires)
+		return fmt.Sprintf("module %s%s\n\ngo 1.27.0\n\nrequire %s v1.1.0\n", rootModule, folder, requires)
 	}
 	files := tree{
 		"go.mod":              module("", "example.com/lib"),
-		"go.work":             "go 1.26.0\nuse .\n",
+		"go.work":             "go 1.27.0\nuse .\n",
 		"fakekafka/k.go":      "package fakekafka",
 		"realkafka/go.mod":    module("/realkafka", franzGo),
 		"examples/go.mod":     module("/examples", franzGo),
@@ -222,7 +222,7 @@ func (r repository) addTest(imports string) {
 func TestNewProject(t *testing.T) {
 	r := newRepository(t, ".", tree{"go.mod": billing})
 	require.Equal(t, `Created kafkatest with a first test for franz-go.
-It has the GODEBUG defaults of Go 1.26, and not those of your go line.
+It has the GODEBUG defaults of Go 1.27, and not those of your go line.
 Next, run:
 
 	go -C kafkatest test
@@ -376,11 +376,11 @@ func TestGodebugSettingsThatFakekafkaNeedsAreKept(t *testing.T) {
 		name, kept, copied string
 		files              tree
 	}{
-		{"Go 1.21", "asynctimerchan=0\n\tgodebug httpmuxgo121=0", "tlsrsakex=1", tree{"go.mod": billing + "godebug default=go1.21\n"}},
-		{"Go 1.22", "asynctimerchan=0", "tls3des=1", tree{"go.mod": billing + "godebug default=go1.22\n"}},
-		{"Go 1.23", "", "randseednop=0", tree{"go.mod": billing + "godebug default=go1.23\n"}},
-		{"same value", "", "tls3des=1", tree{"go.mod": billing + "godebug default=go1.22\ngodebug asynctimerchan=0\n"}},
-		{"go.mod", "asynctimerchan=0", "panicnil=1", tree{"go.mod": billing + "godebug asynctimerchan=1\ngodebug panicnil=1\n"}},
+		{"Go 1.21", "httpmuxgo121=0", "httplaxcontentlength=1", tree{"go.mod": billing + "godebug default=go1.21\n"}},
+		{"Go 1.22", "", "winsymlink=0", tree{"go.mod": billing + "godebug default=go1.22\n"}},
+		{"same value", "", "httplaxcontentlength=1", tree{"go.mod": billing + "godebug default=go1.21\ngodebug httpmuxgo121=0\n"}},
+		{"go.mod", "httpmuxgo121=0", "panicnil=1", tree{"go.mod": billing + "godebug httpmuxgo121=1\ngodebug panicnil=1\n"}},
+		{"old timers", "", "panicnil=1", tree{"go.mod": billing + "godebug asynctimerchan=1\ngodebug panicnil=1\n"}},
 		{"go.work", "httpmuxgo121=0", "", tree{"go.mod": billing, "go.work": "go 1.23\nuse .\ngodebug httpmuxgo121=1\n"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -402,7 +402,7 @@ func TestGodebugSettingsThatFakekafkaNeedsAreKept(t *testing.T) {
 }
 
 func TestOtherGodebugDefaultsAreReported(t *testing.T) {
-	for lines, differs := range map[string]bool{"go 1.25.3": true, "go 1.26": false, "go 1.24\ngodebug default=go1.23": false} {
+	for lines, differs := range map[string]bool{"go 1.25.3": true, "go 1.27": false, "go 1.24\ngodebug default=go1.23": false} {
 		t.Run(lines, func(t *testing.T) {
 			r := newRepository(t, ".", tree{"go.mod": "module example.com/billing\n" + lines + "\n"})
 			require.Equal(t, differs, strings.Contains(r.setUp(), "GODEBUG defaults"))
@@ -555,7 +555,7 @@ func TestWorkspace(t *testing.T) {
 		"shared/own/go.mod": "module example.com/own", "shared/own/p.go": "package p",
 	})
 	r.setUp()
-	require.Equal(t, "go 1.26.0\n\nuse .\n", r.testModule()["go.work"])
+	require.Equal(t, "go 1.27.0\n\nuse .\n", r.testModule()["go.work"])
 	r.addTest(`_ "example.com/billing"`)
 	r.requireLoads()
 }
@@ -563,7 +563,7 @@ func TestWorkspace(t *testing.T) {
 func TestWorkspaceThatIsAddedLater(t *testing.T) {
 	r := newRepository(t, ".", tree{"go.mod": billing})
 	r.setUp()
-	tree{"go.work": "go 1.26.0\nuse .\nuse ./kafkatest\n"}.write(t, r.top)
+	tree{"go.work": "go 1.27.0\nuse .\nuse ./kafkatest\n"}.write(t, r.top)
 	r.setUp()
 	require.NotContains(t, r.testModule(), "go.work", "the workspace has the test module")
 
@@ -593,7 +593,7 @@ func TestSecondRunUpdatesOnlyReplaceLines(t *testing.T) {
 	const own = "\n// a => b\nreplace example.com/own => ./own // for the tests\n"
 	want["go.mod"] += own
 	want["versions.go"] = "package kafkatest // edited"
-	want["go.work"] = "go 1.26.0\nuse . // edited\n"
+	want["go.work"] = "go 1.27.0\nuse . // edited\n"
 	for _, name := range []string{"go.mod", "versions.go", "go.work"} {
 		tree{"kafkatest/" + name: want[name]}.write(t, r.dir)
 	}

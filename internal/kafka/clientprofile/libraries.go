@@ -99,7 +99,7 @@ var AnyNamed = Library{Name: "any named client", Evidence: []Evidence{
 
 // Libraries lists the client libraries, and the traits that they have beyond [AnyNamed].
 var Libraries = []Library{
-	{"franz-go", "1.22.5", []string{"kgo"}, franzSettings, []Evidence{
+	{"franz-go", "1.22.6", []string{"kgo"}, franzSettings, []Evidence{
 		{RedialsKilledCoordinator, "TestFastForwardKeepsReconnectingClients"},
 		{RejoinsAfterFence, "TestAwaitStableWaitsForAFencedStaticMember"},
 		{ChecksSkippedAssignment, "TestAwaitStableWaitsForARestartedStaticLeader"},
@@ -115,7 +115,7 @@ var Libraries = []Library{
 		{CommitsDuringPoll, "TestJavaCommitsBeforeItsHandlerUnderKIP848"},
 		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
-	{"librdkafka and its bindings", "2.14.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
+	{"librdkafka and its bindings", "2.16.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
 		{NeedsKafkaInterval, "TestShortcutsChangeNoCallback"},
 		{LosesAssignmentOnTimeout, "TestScripts/consumer/shortcut_resend_assignment"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResult"},
@@ -125,7 +125,7 @@ var Libraries = []Library{
 		{AbandonsOffsetFetch, "TestLibrdkafkaAbandonsAFailedOffsetFetch"},
 		{OverlapsCommits, "TestLibrdkafkaPilesUpSlowCommits"},
 	}},
-	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
+	{"sarama", "1.63.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},
 		{RejoinsAfterFence, "TestAwaitStableWaitsForAFencedStaticMember"},
 		{asksForSessionByDefault, "TestShortcutsChangeNoResult"},

@@ -9,7 +9,7 @@ import (
 
 // testedReleases are the releases of Go with whose runtime .ci/run and .ci/soak test the tag. A test
 // replaces it through the linker.
-var testedReleases = "go1.26, go1.27"
+var testedReleases = "go1.27"
 
 // Warnings returns what a program with the tag prints at its start. goVersion is runtime.Version.
 func Warnings(goVersion string, hasPoller bool) (lines []string) {

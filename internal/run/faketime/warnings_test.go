@@ -7,10 +7,10 @@ import (
 )
 
 func TestWarningAboutAnUntestedRelease(t *testing.T) {
-	for _, tested := range []string{"go1.26.0", "go1.26.12 X:nodwarf5", "go1.26.3-X:jsonv2", "go1.27rc1", "go1.27.1"} {
+	for _, tested := range []string{"go1.27.0", "go1.27.12 X:nodwarf5", "go1.27.3-X:jsonv2", "go1.27rc1", "go1.27.1"} {
 		require.Empty(t, Warnings(tested, true), tested)
 	}
-	for _, untested := range []string{"go1.28.0", "go1.260.0", "devel go1.29-abcdef", "go1.29-devel_abcdef", ""} {
+	for _, untested := range []string{"go1.28.0", "go1.270.0", "devel go1.29-abcdef", "go1.29-devel_abcdef", ""} {
 		lines := Warnings(untested, true)
 		require.Len(t, lines, 1, untested)
 		require.Contains(t, lines[0], "not tested with "+untested+",")
@@ -18,7 +18,7 @@ func TestWarningAboutAnUntestedRelease(t *testing.T) {
 }
 
 func TestWarningAboutAMissingPoller(t *testing.T) {
-	lines := Warnings("go1.26.0", false)
+	lines := Warnings("go1.27.0", false)
 	require.Len(t, lines, 1)
 	require.Contains(t, lines[0], "cannot find the network poller")
 }

@@ -174,7 +174,7 @@ def test_editable_in_a_shallow_clone(repository: Path, tmp_path: Path) -> None:
 
 def test_missing_go_is_explained(repository: Path, tmp_path: Path) -> None:
     output = User(tmp_path).install_quickly(repository / "clients/python", fails=True)
-    assert "needs Go 1.26" in output and "go is not on PATH" in output
+    assert "needs Go 1.27" in output and "go is not on PATH" in output
     assert "https://go.dev/dl/" in output and "Traceback" not in output
 
 
