@@ -160,7 +160,10 @@ func TestAdviceOnSCRAMWithOldLibrdkafka(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	const advice = `librdkafka before 2.6.1 has this defect, and Kafka 4 rejects it too: update the client, use PLAIN, or choose Kafka 3 with fakekafka.Version("3.9")`
-	python := need(t, "python3", "-m", "pip", "--version")
+	// These releases of confluent-kafka have no wheels for a later Python.
+	home := prepared(t, "python", need(t, "micromamba", "--version"), "create", "--quiet", "--yes", "--prefix", "./runtime",
+		"--override-channels", "--channel", "conda-forge", "python=3.13", "pip")
+	python := filepath.Join(home, "runtime", "bin", "python3")
 	for name, row := range map[string]struct {
 		client, mechanism, kafka string
 		follows                  bool

@@ -39,7 +39,7 @@ func compiled(t testing.TB, class string, mavenArgs ...string) (dir, path string
 	dir = prepared(t, "java", append([]string{"mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=lib"}, mavenArgs...)...)
 	lib := filepath.Join(dir, "lib", "*")
 	// With --release, the cached classes also run after a change to another JDK.
-	built := prepared(t, "java", "javac", "-J-XX:TieredStopAtLevel=1", "--release", "17", "-cp", lib, "-d", "classes", class+".java")
+	built := prepared(t, "java", "javac", "-J-XX:TieredStopAtLevel=1", "--release", "25", "-cp", lib, "-d", "classes", class+".java")
 	return dir, strings.Join([]string{filepath.Join(built, "classes"), lib}, string(os.PathListSeparator))
 }
 

@@ -46,14 +46,14 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: '17'
+          java-version: '25'
       - uses: actions/setup-python@v6
         with:
-          python-version: '3.11'
+          python-version-file: .python-version
       - uses: actions/setup-node@v5
         with:
-          node-version: '24'
-      - uses: mamba-org/setup-micromamba@v3 # for GoReleaser and Compose
+          node-version: '26'
+      - uses: mamba-org/setup-micromamba@v3 # for GoReleaser, Compose and an old client's Python
         with:
           init-shell: none
           generate-run-shell: false

@@ -5,9 +5,14 @@
   <artifactId>story</artifactId>
   <version>1</version>
   <properties>
-    <kafka.version>4.3.1</kafka.version> <!-- java_newest_test.go overrides it -->
+    <kafka.version>4.3.1</kafka.version> <!-- client_java_newest_test.go overrides it -->
   </properties>
   <dependencies>
+    <dependency> <!-- first, so that Maven chooses its slf4j-api instead of 1.7 -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
@@ -23,11 +28,6 @@
           <artifactId>rocksdbjni</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
     </dependency>
   </dependencies>
 </project>

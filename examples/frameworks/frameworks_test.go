@@ -67,9 +67,12 @@ func TestFrameworks(t *testing.T) {
 // prepare installs a copy of the worker and returns its directory.
 func (f framework) prepare(t *testing.T) string {
 	root := t.TempDir()
-	orders, err := os.ReadFile("orders.jsonl")
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(filepath.Join(root, "orders.jsonl"), orders, 0o600))
+	// pyenv looks for .python-version above the working directory, and Quix Streams needs that release.
+	for _, file := range []string{"orders.jsonl", "../../.python-version"} {
+		data, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(root, filepath.Base(file)), data, 0o600))
+	}
 	dir := filepath.Join(root, f.name)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(f.name)))
 

@@ -14,7 +14,7 @@ func (r *release) installBackend() error {
 	}
 	requirements := filepath.Join(r.root, "tools", "dist", "requirements.txt")
 	if _, err := run(r.tmp, nil, r.python(), "-m", "pip", "install", "--no-compile", "--requirement", requirements); err != nil {
-		return fmt.Errorf("the wheels need Python 3.10 or later and a package index: %w", err)
+		return fmt.Errorf("the wheels need Python 3.14 or later and a package index: %w", err)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ if TYPE_CHECKING:  # their modules import this one
 class AsyncBroker:
     """The methods of a Broker that call the broker, as coroutine functions."""
 
-    def __init__(self, broker: "Broker") -> None:
+    def __init__(self, broker: Broker) -> None:
         self.instance = awaitable(broker.instance)
         self.stop_broker = awaitable(broker.stop_broker)
         self.start_broker = awaitable(broker.start_broker)
@@ -31,7 +31,7 @@ class AsyncBroker:
 class AsyncTopic:
     """The methods of a Topic that call the broker, as coroutine functions."""
 
-    def __init__(self, topic: "Topic") -> None:
+    def __init__(self, topic: Topic) -> None:
         self.create = awaitable(topic.create)
         self.delete = awaitable(topic.delete)
         self.compact = awaitable(topic.compact)
@@ -47,7 +47,7 @@ class AsyncTopic:
 class AsyncGroup:
     """The methods of a Group that call the broker, as coroutine functions."""
 
-    def __init__(self, group: "Group") -> None:
+    def __init__(self, group: Group) -> None:
         self.assignment = awaitable(group.assignment)
         self.committed = awaitable(group.committed)
         self.lockstep = awaitable(group.lockstep)
@@ -76,7 +76,7 @@ class AsyncGroup:
 class AsyncInstance:
     """The methods of an Instance, as coroutine functions and for async with."""
 
-    def __init__(self, instance: "Instance") -> None:
+    def __init__(self, instance: Instance) -> None:
         self._instance = instance
         self.crash = awaitable(instance.crash)
 
@@ -93,7 +93,7 @@ class AsyncInstance:
 class AsyncFault:
     """The methods of a Fault that call the broker, as coroutine functions."""
 
-    def __init__(self, fault: "Fault") -> None:
+    def __init__(self, fault: Fault) -> None:
         self.wait_count = awaitable(fault.wait_count)
         self.wait_held = awaitable(fault.wait_held)
         self.remove = awaitable(fault.remove)

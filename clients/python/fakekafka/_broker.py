@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from fakekafka import _clients, _guards
 from fakekafka._aio import AsyncBroker
@@ -19,7 +19,7 @@ from fakekafka._values import Seconds, duration, post_body, segment
 
 __tracebackhide__ = True
 
-Action: TypeAlias = Literal[
+type Action = Literal[
     "fail", "fail_reply", "delay", "drop", "lose_reply", "hold", "hold_reply"
 ]
 

@@ -1,14 +1,11 @@
 """Observes and removes a fault or a hold."""
 
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import Self
 
 from fakekafka._aio import AsyncFault
 from fakekafka._api import API
 from fakekafka._values import Seconds
-
-if TYPE_CHECKING:  # type checkers include this module, and Python 3.10 lacks Self
-    from typing_extensions import Self
 
 __tracebackhide__ = True
 
@@ -45,7 +42,7 @@ class Fault:
         with suppress(LookupError):
             self._api.call("DELETE", self._path)
 
-    def __enter__(self) -> "Self":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from contextlib import AbstractContextManager, ExitStack, suppress
 from functools import partial
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from fakekafka import _guards
 from fakekafka._aio import AsyncGroup
@@ -14,7 +14,7 @@ from fakekafka._values import Seconds, segment, wait_limit
 
 __tracebackhide__ = True
 
-Step: TypeAlias = Literal[
+type Step = Literal[
     "Join", "JoinBarrier", "Sync", "Assign", "RevokeAck", "Commit", "Beat", "Leave"
 ]
 
@@ -91,7 +91,7 @@ class Group:
         """
         return Member(self._api, self._path, name)
 
-    def only(self, *topics: str) -> "Group":
+    def only(self, *topics: str) -> Group:
         """Return the group with lag, fetching and delivery checks of only these topics.
 
         The limit also applies to wait_balanced.

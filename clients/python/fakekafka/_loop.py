@@ -10,12 +10,9 @@ from contextvars import ContextVar, copy_context
 from dataclasses import dataclass, field
 from functools import wraps
 from threading import Thread
-from typing import Any, ParamSpec, TypeVar
+from typing import Any
 
 __tracebackhide__ = True
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
 @dataclass
@@ -29,7 +26,7 @@ class _Call:
 _current: ContextVar[_Call | None] = ContextVar("call", default=None)
 
 
-def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
+def awaitable[**P, R](method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
     """Return a coroutine function that runs a method in a thread of its own.
 
     The loop's executor would limit the number of waits, and share that limit with the

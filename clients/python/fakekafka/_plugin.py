@@ -64,7 +64,7 @@ class _Hooks:
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(
         self, fixturedef: Any, request: pytest.FixtureRequest
-    ) -> Generator[None, object, None]:
+    ) -> Generator[None, object]:
         """Keep the effects of a fixture with a wider scope until it ends."""
         before = {broker: len(broker._api.effects.undo) for broker in _process.running}
         yield
@@ -82,7 +82,7 @@ class _Hooks:
         self._timelines, self._problems = [], []
 
     @pytest.hookimpl(hookwrapper=True, specname="pytest_runtest_call")
-    def pytest_wrap_unittest(self, item: pytest.Item) -> Generator[None, object, None]:
+    def pytest_wrap_unittest(self, item: pytest.Item) -> Generator[None, object]:
         """Finish before a TestCase's tearDown, which runs as a part of the call."""
         case = getattr(item, "instance", None)
         if not isinstance(case, unittest.TestCase):
@@ -122,9 +122,7 @@ class _Hooks:
             _ending.finish(broker)
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-    def pytest_runtest_makereport(
-        self, item: pytest.Item
-    ) -> Generator[None, Any, None]:
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any]:
         """Add the timelines to the report of a failed setup, call or teardown."""
         report = (yield).get_result()
         if not report.failed:

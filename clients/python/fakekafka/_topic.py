@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Mapping
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from fakekafka import _values
 from fakekafka._aio import AsyncTopic
@@ -12,7 +12,7 @@ from fakekafka._values import Data, Headers, Seconds
 
 __tracebackhide__ = True
 
-Expectation: TypeAlias = Literal[
+type Expectation = Literal[
     "in_order", "per_key", "any_order", "at_least_once", "at_most_once"
 ]
 

@@ -4,14 +4,14 @@ import json
 from base64 import b64encode
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
-from typing import Any, TypeAlias
+from typing import Any
 from urllib.parse import quote
 
 __tracebackhide__ = True  # pytest then shows the caller's line
 
-Seconds: TypeAlias = float | timedelta
-Data: TypeAlias = bytes | bytearray | str | float | Mapping[str, Any] | Sequence[Any]
-Headers: TypeAlias = Mapping[str, Data | None] | Sequence[tuple[str, Data | None]]
+type Seconds = float | timedelta
+type Data = bytes | bytearray | str | float | Mapping[str, Any] | Sequence[Any]
+type Headers = Mapping[str, Data | None] | Sequence[tuple[str, Data | None]]
 
 BINARY = (bytes, bytearray, memoryview)
 

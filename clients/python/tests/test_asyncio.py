@@ -129,7 +129,7 @@ def test_cancelled_wait_matches_no_later_record(kafka: Broker) -> None:
     async def run() -> None:
         orders = kafka.topic("orders")
         for _ in range(10):
-            with pytest.raises(asyncio.TimeoutError):
+            with pytest.raises(TimeoutError):
                 await asyncio.wait_for(orders.aio.wait_count(1, timeout=600), 0.01)
             orders.produce("x")
             orders.assert_records("x")

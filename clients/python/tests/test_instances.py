@@ -123,7 +123,7 @@ def test_aiokafka(kafka: Broker) -> None:
         await b.aio.crash()
         await kafka.aio.fast_forward(46)
         await group.wait_stable(0, timeout=LONG)
-        with suppress(asyncio.TimeoutError):  # it retries its last commit forever
+        with suppress(TimeoutError):  # it retries its last commit forever
             await asyncio.wait_for(clients[2].stop(), SHORT)
 
     asyncio.run(main())

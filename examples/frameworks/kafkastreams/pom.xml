@@ -5,15 +5,15 @@
   <artifactId>kafkastreams</artifactId>
   <version>1</version>
   <dependencies>
+    <dependency> <!-- first, so that Maven chooses its slf4j-api instead of 1.7 -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
-      <version>4.3.1</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
+      <version>4.4.0</version>
     </dependency>
   </dependencies>
 </project>

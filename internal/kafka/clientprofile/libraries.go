@@ -105,7 +105,7 @@ var Libraries = []Library{
 		{ChecksSkippedAssignment, "TestAwaitStableWaitsForARestartedStaticLeader"},
 		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
-	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, []Evidence{
+	{"kafka-python", "3.0.13", []string{"kafka-python"}, pythonSettings, []Evidence{
 		{CommitsRecordEpoch, "TestCommitOfATruncatedRecord"},
 	}},
 	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
@@ -141,7 +141,7 @@ var Libraries = []Library{
 		{OmitsOwnedPartitions, "TestKafkaGoInAMigrationIsDiagnosed"},
 	}},
 	{"KafkaJS", "2.2.4", nil, kafkaJSSettings, nil}, // it accepts MEMBER_ID_REQUIRED only once
-	{"aiokafka", "0.14.0", nil, pythonSettings, nil},
+	{"aiokafka", "0.15.0", nil, pythonSettings, nil},
 	{"sarama without a software name", "1.37.2", nil, saramaSettings, nil},
 }
 

@@ -237,7 +237,7 @@ def test_release_wheel_has_the_given_binary(
         info = zipfile.Path(wheel, f"{base}.dist-info/")
         assert "Root-Is-Purelib: false" in (info / "WHEEL").read_text()
         metadata = message_from_bytes((info / "METADATA").read_bytes())
-        assert metadata["Requires-Python"] == ">=3.10"
+        assert metadata["Requires-Python"] == ">=3.14"
         assert metadata.get_all("License-File") == LICENSES
         assert sorted(path.name for path in (info / "licenses").iterdir()) == LICENSES
 

@@ -23,7 +23,7 @@ ANY_START_LINE = (
 )
 CONFIGURE = "/etc/confluent/docker/configure"
 
-NODE = [PROGRAMS / "node/runtime/bin/node", PROGRAMS / "node/start.js"]
+NODE = ["node", str(PROGRAMS / "node/start.js")]
 
 
 @contextmanager

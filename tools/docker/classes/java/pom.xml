@@ -9,15 +9,15 @@
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
   <dependencies>
+    <dependency> <!-- first, so that Maven chooses its slf4j-api instead of 1.7 -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+    </dependency>
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>${kafka.module}</artifactId>
       <version>${testcontainers.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>1.7.36</version>
     </dependency>
   </dependencies>
 </project>
