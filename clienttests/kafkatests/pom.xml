@@ -9,6 +9,17 @@
   <properties>
     <kafka.version>4.3.1</kafka.version>
   </properties>
+  <dependencyManagement>
+    <dependencies>
+      <dependency> <!-- Kafka's test modules would bring parts of JUnit 5 -->
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>6.1.3</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency> <!-- first, so that Maven chooses its slf4j-api instead of 1.7 -->
       <groupId>org.slf4j</groupId>
@@ -70,12 +81,10 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-console</artifactId>
-      <version>6.1.3</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>6.1.3</version>
     </dependency>
     <dependency>
       <groupId>org.mockito</groupId>
