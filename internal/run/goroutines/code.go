@@ -12,7 +12,7 @@ import (
 var standardRoots = strings.Fields(`archive bufio bytes cmp compress container context crypto database debug embed
 	encoding errors expvar flag fmt go hash html image index internal io iter log maps math mime net os panic path plugin
 	reflect regexp runtime slices sort strconv strings structs sync syscall testing text time unicode unique unsafe
-	vendor weak`)
+	uuid vendor weak`)
 
 // IsStandard reports whether a function, given with its import path, is in the standard library.
 func IsStandard(function string) bool {
