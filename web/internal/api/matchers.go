@@ -77,7 +77,7 @@ func (l *matcherList) UnmarshalJSON(array []byte) error {
 		}
 		var m *matcher
 		if err := d.Decode(&m); err != nil {
-			return err
+			return withinField("records", err)
 		} else if m == nil {
 			return fmt.Errorf("record %d: expected an object", len(*l)+1)
 		}

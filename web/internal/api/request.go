@@ -52,13 +52,21 @@ func unmarshal(body []byte, into any) error {
 	var wrongType *json.UnmarshalTypeError
 	switch err := d.Decode(into); {
 	case errors.As(err, &wrongType):
-		return fmt.Errorf("invalid request body: unexpected %.80s for %s; see /openapi.yaml", wrongType.Value, cmp.Or(wrongType.Field, "the body"))
+		return fmt.Errorf("invalid request body: unexpected %.80s for %.80s; see /openapi.yaml", wrongType.Value, cmp.Or(wrongType.Field, "the body"))
 	case err != nil:
 		return fmt.Errorf("invalid request body: %.300s", strings.TrimPrefix(err.Error(), "json: "))
 	case d.InputOffset() < int64(len(body)):
 		return errors.New("invalid request body: more data follows the JSON value")
 	}
 	return nil
+}
+
+// withinField completes the path in an error of an UnmarshalJSON method, which package json leaves as it is.
+func withinField(name string, err error) error {
+	if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		wrongType.Field = strings.TrimSuffix(name+"."+wrongType.Field, ".")
+	}
+	return err
 }
 
 // noBody checks that the body of a request without parameters is empty.
