@@ -46,3 +46,9 @@ func TestLargeObjectsAreScannedOnce(t *testing.T) {
 	require.Equal(t, "a", v.SortedMembers()[0].Key)
 	require.Equal(t, "b", v.Members()[0].Key)
 }
+
+func TestColumnIsThatOfTheInvalidCharacter(t *testing.T) {
+	for _, invalid := range []string{"x", "é", "“", "😀"} {
+		require.ErrorContains(t, Validate(`{"é": `+invalid+`}`, 10), "line 1, column 7: invalid character", invalid)
+	}
+}

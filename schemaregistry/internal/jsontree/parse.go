@@ -54,7 +54,8 @@ func validate(text string, start, maxDepth int) error {
 	err := json.Unmarshal(data, new(json.RawMessage))
 	offset := len(text)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && !strings.HasPrefix(err.Error(), "unexpected end") {
-		offset = start + max(int(syntax.Offset)-1, 0)
+		_, size := utf8.DecodeLastRune(data[:syntax.Offset]) // the offset follows the invalid character
+		offset = start + int(syntax.Offset) - size
 	}
 	if strings.HasSuffix(err.Error(), "exceeded max depth") {
 		err = ErrTooDeep
