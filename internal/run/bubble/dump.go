@@ -41,8 +41,7 @@ func parseGoroutine(text string) (g goroutine, ok bool) {
 	}
 	id, _ := strconv.ParseUint(m[1], 10, 64)
 	bubble, _ := strconv.ParseUint(m[3], 10, 64)
-	state, _, _ := strings.Cut(m[2], " labels:")
-	return goroutine{id, strings.Replace(state, " (scan)", "", 1), ID(bubble), stack}, true
+	return goroutine{id, strings.Replace(m[2], " (scan)", "", 1), ID(bubble), stack}, true
 }
 
 // dump returns all other goroutines in order of ID, or nil if there are too many. It stops the world.

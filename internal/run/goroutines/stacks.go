@@ -19,7 +19,7 @@ func profile() map[Label][]group {
 	var text strings.Builder
 	_ = pprof.Lookup("goroutine").WriteTo(&text, 1) // a Builder returns no error
 	all := map[Label][]group{}
-	// Only a profile shows labels. A line "COUNT @ PC PC ..." precedes the line with its labels.
+	// Only a profile always shows labels. A line "COUNT @ PC PC ..." precedes the line with its labels.
 	var previous string
 	for line := range strings.Lines(text.String()) {
 		_, value, hasLabel := strings.Cut(line, `"`+labelKey+`":"`)
