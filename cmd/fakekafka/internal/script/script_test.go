@@ -61,7 +61,7 @@ func TestRead(t *testing.T) {
 		`probe && N=1; mk $N`: "1",
 		`/init.sh x; sh /init.sh y; . /vars; mk $NAME; /noshebang; /tool.py`:  "from-file|x from-file|y sourced plain",
 		`timeout 5 mk a; env X=1 mk b; wait-for-it.sh k:1 -- mk c; exec mk d`: "a b c d",
-		`sh -c 'mk $0 $1' a b`:                                                                          "a|b",
+		`sh -c 'mk $0 $1' a b`: "a|b",
 		`if probe | grep -q a; then echo exists; else mk a; fi`:                                         "a",
 		`w() { for i in {1..3}; do if probe; then return 0; fi; done; exit 1; }; w; mk a`:               "a",
 		`f() { local n=$1; mk $n; }; for n in a; do f $n.x; f $n.y; done`:                               "a.x a.y",
