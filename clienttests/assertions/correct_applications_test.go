@@ -11,6 +11,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/clients/kafkagotest"
 	"github.com/fakekafka/fakekafka/clients/saramatest"
@@ -53,7 +54,7 @@ func TestCommitsAfterAnOutOfRangeReset(t *testing.T) {
 		inBubble(t, func(t *testing.T, f fixture) {
 			f.fill(3)
 			f.reset(0, 5)
-			cl := f.consumer("w1")
+			cl := f.consumer("w1", kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 			require.Len(t, poll(cl), 3)
 			f.fill(growth)
 			for offset := range int64(3) {
