@@ -1,6 +1,10 @@
 package ledger
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+)
 
 // reader is a connection that fetches a partition under the client ID of one of a group's owners.
 //
@@ -216,6 +220,9 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	sent, next := response{Span: read, period: a.owner}, f.Next
 	if earlier := r.earlierPeriodOf(f, first); earlier != nil { // the next request has its position checked too
 		sent.period, sent.listed, next = earlier, a.mayPrecedeLookup(f), f.Offset
+		if followsWait := !first || f.Offset != r.next; followsWait {
+			sent.readIn = a.owner
+		}
 	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
 	startsAtStale := *a.ownerStart == noStart && f.Offset == a.staleCommit
@@ -253,7 +260,8 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 }
 
 // earlierPeriodOf returns the earlier period in which an owner's request may have been sent, or nil.
-// It remembers that period for the later reads of a request that waits.
+// It remembers that period for the later reads of a request that waits, if the client is known to
+// discard such records. With other clients, a query of the log end would otherwise look like a reset.
 func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
 	a := r.a
 	// After a request that may have been late, r.next is still that request's offset.
@@ -266,5 +274,9 @@ func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
 	case a.listedIn == a.owner: // the client has looked up its new position before this read
 		r.askedIn = nil
 	}
-	return r.askedIn
+	earlier := r.askedIn
+	if !a.owner.origin.Traits.Has(clientprofile.FetchesLostPartitions) {
+		r.askedIn = nil
+	}
+	return earlier
 }

@@ -24,6 +24,8 @@ type response struct {
 	// listed means that ListOffsets has returned an offset in the span or at its end. A client that
 	// starts there in a later period may have reset its position without receiving anything.
 	listed bool
+	// readIn is the period of the read, if period is an earlier one only because of reader.askedIn.
+	readIn *period
 }
 
 // leadsTo reports whether a client that took a part of the response could be at offset.
@@ -109,12 +111,20 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	}
 }
 
-// ListedStart records that a client has looked up the log start offset.
+// ListedStart records that a client has looked up the log start offset. librdkafka does so in a query
+// of the watermarks, but not when it resets its position to the log end.
 func (p *Partition) ListedStart(client Client) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
 		a.listedIn = a.owner
+		for _, r := range a.readers {
+			for i := range r.waiting {
+				if sent := &r.waiting[i]; sent.readIn == a.owner {
+					sent.period = a.owner
+				}
+			}
+		}
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+
 	"github.com/fakekafka/fakekafka/groups/model"
 )
 
@@ -203,6 +205,7 @@ func TestLateRequestThatWaitsIsNoEvidenceForAReset(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m, conn := fetchedFrom(0)
+			m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 			conn.fetch(10, 10)
 			m.rebalanceEagerly()
 			if c.listedBefore {
@@ -228,6 +231,7 @@ func TestFetchThatFollowsALookupOfTheStartIsNotLate(t *testing.T) {
 	w := newWorld()
 	w.end = 0
 	m, c := w.join("g", "m", "c"), w.dial("c").fetch(0, 0)
+	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 	m.rebalanceEagerly()
 	w.p.ListedStart(c.last.Client)
 	c.fetch(0, 0)
@@ -238,8 +242,32 @@ func TestFetchThatFollowsALookupOfTheStartIsNotLate(t *testing.T) {
 	require.Empty(t, m.Skipped())
 }
 
+// An application that stores its own offsets resumes at the same position, and may then query its lag.
+func TestQueryOfTheEndAfterAWaitIsNoReset(t *testing.T) {
+	for name, isLibrdkafka := range map[string]bool{"endOffsets of Java": false, "watermarks of librdkafka": true} {
+		t.Run(name, func(t *testing.T) {
+			m, c := fetchedFrom(0)
+			if isLibrdkafka {
+				m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
+			}
+			c.fetch(10, 10)
+			m.rebalanceEagerly()
+			c.fetch(10, 10)
+			m.w.end = 11
+			c.complete(11)
+			if isLibrdkafka {
+				m.w.p.ListedStart(c.last.Client)
+			}
+			m.w.p.Listed(c.last.Conn, c.last.Client, 11)
+			c.fetch(11, 11)
+			require.Empty(t, m.Skipped())
+		})
+	}
+}
+
 func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
 	m, c := fetchedFrom(0)
+	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 	c.fetch(10, 10)
 	m.rebalanceEagerly()
 	c.fetch(10, 10)
