@@ -4,6 +4,7 @@ package wholeservice
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -22,6 +23,10 @@ type letterFunc func(registry *schemaregistry.Registry, in *kgo.Record, output [
 func encodedLetter(registry *schemaregistry.Registry, format string, args ...any) (*kgo.Record, error) {
 	value, err := registry.Encode("dead-value", fmt.Sprintf(format, args...))
 	return &kgo.Record{Value: value}, err
+}
+
+func outputInEnvelope(registry *schemaregistry.Registry, _ *kgo.Record, output []byte) (*kgo.Record, error) {
+	return encodedLetter(registry, `{"payload":%q}`, base64.StdEncoding.EncodeToString(output))
 }
 
 var encodedRuns = []run{
@@ -51,6 +56,13 @@ var encodedRuns = []run{
 		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
 			return encodedLetter(registry, `{"payload":%q}`, in.Value)
 		})},
+	{name: "parks an output in an encoded envelope", only: "Faults", change: writesAvro(outputInEnvelope)},
+	{name: "writes an output and reports it in an encoded envelope", only: "Backlog",
+		change: avroRelay{letterFor: outputInEnvelope, reportsOutputs: true}.replace},
+	{name: "writes an output and parks it in a JSON envelope", only: "Backlog", fails: true, want: []string{anInput + `was parked twice, or both parked and handled`},
+		change: avroRelay{reportsOutputs: true, letterFor: func(_ *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+			return &kgo.Record{Value: fmt.Appendf(nil, `{"event":{"n":%s}}`, in.Value)}, nil
+		}}.replace},
 	{name: "parks an encoded envelope without its record", only: "Faults", fails: true,
 		want: []string{anInput + `has no output`, `1 dead letter could not be matched`},
 		change: writesAvro(func(registry *schemaregistry.Registry, _ *kgo.Record, _ []byte) (*kgo.Record, error) {
@@ -67,26 +79,29 @@ const (
 // writesAvro replaces the relay with one that encodes its output, and parks a rejected record. It
 // parks an input without an output twice: unchanged, and as letterFor returns it.
 func writesAvro(letterFor letterFunc) func(*testing.T, *servicetest.Service) {
-	return func(_ *testing.T, s *servicetest.Service) {
-		isInvalid := func(in *kgo.Record) bool {
-			i, _ := strconv.Atoi(string(in.Value))
-			return s.Output(i) == nil
-		}
-		s.Setup = func(t testing.TB, k *fakekafka.Cluster, s *servicetest.Service) {
-			registry := schemaregistry.Start(t, k)
-			registry.Register("out-value", "AVRO", numberSchema)
-			registry.Register("dead-value", "AVRO", letterSchema)
-			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-				return k.Go(name, avroRelay{registry, letterFor, isInvalid}.run)
-			}
-		}
-	}
+	return avroRelay{letterFor: letterFor}.replace
 }
 
 type avroRelay struct {
+	letterFor      letterFunc
+	reportsOutputs bool // it also writes a letter for each output that the broker accepts
+
 	registry  *schemaregistry.Registry
-	letterFor letterFunc
 	isInvalid func(*kgo.Record) bool
+}
+
+func (r avroRelay) replace(_ *testing.T, s *servicetest.Service) {
+	r.isInvalid = func(in *kgo.Record) bool {
+		i, _ := strconv.Atoi(string(in.Value))
+		return s.Output(i) == nil
+	}
+	s.Setup = func(t testing.TB, k *fakekafka.Cluster, s *servicetest.Service) {
+		own := r
+		own.registry = schemaregistry.Start(t, k)
+		own.registry.Register("out-value", "AVRO", numberSchema)
+		own.registry.Register("dead-value", "AVRO", letterSchema)
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App { return k.Go(name, own.run) }
+	}
 }
 
 func (r avroRelay) run(ctx context.Context, p *fakekafka.Process) error {
@@ -115,7 +130,7 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 	var letters []*kgo.Record
 	if r.isInvalid(in) {
 		letters = append(letters, &kgo.Record{Topic: "dead", Key: in.Key, Value: in.Value})
-	} else if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil {
+	} else if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil && !r.reportsOutputs {
 		return nil
 	}
 	letter, err := r.letterFor(r.registry, in, output)

@@ -61,6 +61,8 @@ type output struct {
 	first   *match.Record
 	copies  int
 	letters int
+
+	hasEncodedEnvelope bool // which is not among its letters
 }
 
 // New returns the checker of a cluster that has no input yet.

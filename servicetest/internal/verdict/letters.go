@@ -22,20 +22,10 @@ func Letter(r *match.Record) promise.Letter {
 // addLetter credits a dead letter to the input that it names or contains, or else to an output.
 func (c *Checker) addLetter(r *match.Record) {
 	letter := Letter(r)
-	candidates := c.origins(letter)
-	value := r.DecodedValue()
-	// An encoded output is no envelope, even if it has the input's value in a field.
-	isEncodedEnvelope := value != nil && len(candidates) == 0 && len(c.catalog.Lookup(r)) == 0
-	if isEncodedEnvelope {
-		letter.Value = value
-		candidates = c.origins(letter)
-	}
-	switch {
-	case len(candidates) == 0:
+	switch candidates := c.origins(letter); len(candidates) {
+	case 0:
 		c.parkOutput(r, letter)
-	// An encoded envelope may be a report beside the dead letter. Like a letter that fits several
-	// inputs, it excuses a missing result but is never a duplicate.
-	case len(candidates) == 1 && !isEncodedEnvelope:
+	case 1:
 		in := candidates[0]
 		in.letters++
 		if !c.isDisturbed && !in.HasResult() {
@@ -44,9 +34,14 @@ func (c *Checker) addLetter(r *match.Record) {
 		c.checkLetters(in)
 	default:
 		c.unmatchedLetters++
-		for i, in := range candidates {
-			in.rivals = append(in.rivals, slices.Delete(slices.Clone(candidates), i, i+1))
-		}
+		excuseOneOf(candidates)
+	}
+}
+
+// excuseOneOf notes a letter that is never a duplicate. See isParked.
+func excuseOneOf(candidates []*input) {
+	for i, in := range candidates {
+		in.rivals = append(in.rivals, slices.Delete(slices.Clone(candidates), i, i+1))
 	}
 }
 
@@ -71,7 +66,30 @@ func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
 	return candidates
 }
 
+// parkOutput credits a letter to an output. Only otherwise can the letter be an encoded envelope,
+// because an encoded output may have the value of an input in a field.
 func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
+	if o := c.outputIn(r, letter); o != nil {
+		o.letters++
+		c.checkLetters(o.of)
+		return
+	}
+	c.unmatchedLetters++
+	letter.Value = r.DecodedValue()
+	if letter.Value == nil {
+		return
+	}
+	// An encoded envelope may be a report beside the dead letter. Like a letter that fits several
+	// inputs, it excuses a missing result but is never a duplicate.
+	if candidates := c.origins(letter); len(candidates) > 0 {
+		excuseOneOf(candidates)
+	} else if o := c.outputIn(r, letter); o != nil {
+		o.hasEncodedEnvelope = true
+	}
+}
+
+// outputIn returns the output that a record equals or that its letter contains, or nil.
+func (c *Checker) outputIn(r *match.Record, letter promise.Letter) *output {
 	found := c.catalog.Lookup(r)
 	for _, part := range letter.Payloads() {
 		// A copied header with a schema ID makes a plain part look encoded, so both readings count.
@@ -79,12 +97,9 @@ func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
 		found = slices.Concat(found, c.catalog.Lookup(plain), c.catalog.Lookup(r.WithValue(part.Value)))
 	}
 	if len(found) == 0 {
-		c.unmatchedLetters++
-		return
+		return nil
 	}
-	o := c.byPattern[found[0]]
-	o.letters++
-	c.checkLetters(o.of)
+	return c.byPattern[found[0]]
 }
 
 // isParked reports whether an input has a dead letter. A letter that fits several inputs counts

@@ -31,7 +31,8 @@ func (c *Checker) missingGiven(in *input, isParked bool) int {
 }
 
 func (c *Checker) isMissing(o *output) bool {
-	return o.copies == 0 && (o.letters == 0 || o.of.index >= c.mayPark)
+	isParked := o.letters > 0 || o.hasEncodedEnvelope
+	return o.copies == 0 && (!isParked || o.of.index >= c.mayPark)
 }
 
 func (c *Checker) isCommitted(in *input) bool {
