@@ -27,8 +27,8 @@ PINS = "tools/dist/pins.mod"
 PLATFORMS = {
     "linux_amd64": "manylinux_2_17_x86_64.musllinux_1_1_x86_64",
     "linux_arm64": "manylinux_2_17_aarch64.musllinux_1_1_aarch64",
-    "darwin_amd64": "macosx_12_0_x86_64",
-    "darwin_arm64": "macosx_12_0_arm64",
+    "darwin_amd64": "macosx_13_0_x86_64",
+    "darwin_arm64": "macosx_13_0_arm64",
     "windows_amd64": "win_amd64",
 }
 

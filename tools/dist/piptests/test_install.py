@@ -209,8 +209,8 @@ def test_sdist_is_rejected(repository: Path, tmp_path: Path) -> None:
     [
         ("linux_amd64", "1.20.0", "1.20.0-py3-none-manylinux_2_17_x86_64.musllinux_1_1_x86_64"),
         ("linux_arm64", "1.2.3-rc.4", "1.2.3rc4-py3-none-manylinux_2_17_aarch64.musllinux_1_1_aarch64"),
-        ("darwin_amd64", "1.2.3-alpha.0", "1.2.3a0-py3-none-macosx_12_0_x86_64"),
-        ("darwin_arm64", "1.2.3-beta2", "1.2.3b2-py3-none-macosx_12_0_arm64"),
+        ("darwin_amd64", "1.2.3-alpha.0", "1.2.3a0-py3-none-macosx_13_0_x86_64"),
+        ("darwin_arm64", "1.2.3-beta2", "1.2.3b2-py3-none-macosx_13_0_arm64"),
         ("windows_amd64", "0.0.0-dev.g0123456789ab.dirty", "0.0.0.dev0+g0123456789ab.dirty-py3-none-win_amd64"),
     ],
 )  # fmt: skip
