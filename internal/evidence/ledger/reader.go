@@ -218,9 +218,12 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	a.groupLevels.add(r.isolation)
 	first := !r.started || r.period != a.owner
 	sent, next := response{Span: read, period: a.owner}, f.Next
+	followsLate := f.First && r.askedIn != nil
 	if earlier := r.earlierPeriodOf(f, first); earlier != nil { // the next request has its position checked too
-		sent.period, sent.listed, next = earlier, a.mayPrecedeLookup(f), f.Offset
-		if followsWait := !first || f.Offset != r.next; followsWait {
+		sent.period, sent.listed = earlier, a.mayPrecedeLookup(f)
+		if first {
+			next = f.Offset
+		} else {
 			sent.readIn = a.owner
 		}
 	}
@@ -247,7 +250,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	// The position that follows a leftover fetcher is the owner's real one, and is checked instead.
 	withdrawn := endsLeftover && r.withdrawLeftoverSkips()
 	out.Positioned = out.Positioned || withdrawn
-	if first || withdrawn || f.Offset > r.next {
+	if first || withdrawn || followsLate || f.Offset > r.next {
 		if !startsAtCommit {
 			a.confirmAll(f.Offset, a.owner)
 		}
@@ -264,10 +267,8 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 // discard such records. With other clients, a query of the log end would otherwise look like a reset.
 func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
 	a := r.a
-	// After a request that may have been late, r.next is still that request's offset.
-	continues := f.Offset == r.next || (r.askedIn != nil && f.Offset == r.sent.end())
 	switch {
-	case isFirstInPeriod && r.started && continues && f.Offset != a.committed:
+	case isFirstInPeriod && r.started && f.Offset == r.next && f.Offset != a.committed:
 		r.askedIn = r.period
 	case isFirstInPeriod || f.First:
 		r.askedIn = nil

@@ -5,9 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
 func requireCannotCheck(t *testing.T, all []Finding, what string) {
@@ -265,7 +264,8 @@ func TestQueryOfTheEndAfterAWaitIsNoReset(t *testing.T) {
 	}
 }
 
-func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
+// waitAcrossARebalance returns a librdkafka member that may have discarded the record at offset 10.
+func waitAcrossARebalance() (*testMember, *testConn) {
 	m, c := fetchedFrom(0)
 	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 	c.fetch(10, 10)
@@ -273,12 +273,35 @@ func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
 	c.fetch(10, 10)
 	m.w.end = 11
 	c.complete(11)
+	return m, c
+}
+
+func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
+	for name, listsStart := range map[string]bool{"a reset": false, "a seek to the high watermark": true} {
+		t.Run(name, func(t *testing.T) {
+			m, c := waitAcrossARebalance()
+			m.rebalanceEagerly()
+			m.w.end = 15
+			c.fetch(11, 15)
+			if listsStart {
+				m.w.p.ListedStart(c.last.Client)
+			}
+			m.w.p.Listed(c.last.Conn, c.last.Client, 15)
+			c.fetch(15, 15)
+			requireCannotCheck(t, m.Skipped(), "offsets 11-14")
+		})
+	}
+}
+
+// An application that stores its own offsets returns to a record that it has not processed.
+func TestRequestThatRepeatsOneThatHasWaitedIsNotLate(t *testing.T) {
+	m, c := waitAcrossARebalance()
 	m.rebalanceEagerly()
-	m.w.end = 15
-	c.fetch(11, 15)
-	m.w.p.Listed(c.last.Conn, c.last.Client, 15)
-	c.fetch(15, 15)
-	requireCannotCheck(t, m.Skipped(), "offsets 11-14")
+	c.fetch(10, 11)
+	m.w.p.ListedStart(c.last.Client)
+	m.w.p.Listed(c.last.Conn, c.last.Client, 11)
+	c.fetch(11, 11)
+	require.Empty(t, m.Skipped())
 }
 
 func TestPositionThatOutlastsARebalanceIsNoSkip(t *testing.T) {
