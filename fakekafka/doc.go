@@ -172,6 +172,6 @@
 //     ProduceSync even after its context ends, or delay Close by 45 s.
 //   - [TopicHandle] reads aborted records too, unless you use [TopicHandle.ReadCommitted].
 //     Transaction markers occupy offsets.
-//   - Close never returns for a fenced static member of confluent-kafka-go, even on Apache Kafka.
-//     Leave the consumer open after a fatal error.
+//   - Close never returns for a fenced static member of confluent-kafka-go before 2.15.1, even on
+//     Apache Kafka. Leave such a consumer open after a fatal error.
 package fakekafka
