@@ -101,6 +101,7 @@ func TestErrors(t *testing.T) {
 		{good + `{"value":` + "\n" + good + good, "", `line 2: invalid character '{' after object key:value pair on line 4`},
 		{good + "{\n\"key\": 1\n\"value\": 2\n}", "", "line 2: invalid character '\"' after object key:value pair on line 4"},
 		{good + `{"value":x}`, "", "line 2, byte 10: invalid character 'x'"},
+		{good + `{"value":“x”}`, "", "line 2, byte 10: invalid character '“'"},
 		{good + "[\n" + good, "", "line 2: the input ends inside the array"},
 		{"[" + good + good + "]", "", `line 2: expected "," or "]"`},
 		{`[{"value":"a"},{"value":x}]`, "", "line 1, element 2: invalid character 'x'"},

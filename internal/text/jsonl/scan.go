@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
@@ -264,5 +265,6 @@ func (s *scanner) syntaxError() error {
 	if position.line > line {
 		return fmt.Errorf("line %d: %w on line %d; %s", line, err, position.line, layoutAdvice)
 	}
-	return fmt.Errorf("line %d, byte %d: %w; %s", line, syntax.Offset, err, layoutAdvice)
+	_, size := utf8.DecodeLastRune(before) // the offset follows the invalid character
+	return fmt.Errorf("line %d, byte %d: %w; %s", line, len(before)-size+1, err, layoutAdvice)
 }
