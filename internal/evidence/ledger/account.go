@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -41,6 +42,8 @@ type account struct {
 
 	isolation   isolation   // of the latest owner that fetched
 	groupLevels *seenLevels // shared by the group's accounts
+
+	groupAsked *atomic.Uint64 // shared too; see Group.NoteOffsetFetch
 
 	committed int64 // -1 if there is no committed offset
 	withinLog int64 // the latest committed offset that was not beyond the log end
@@ -113,7 +116,7 @@ func (g *Group) withAccount(tp TopicPartition, cause model.EventKind, fn func(*a
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKind, log Log) *account {
 	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, staleEpoch: -1, starts: noStarts()}
-	a.groupLevels = g.levels
+	a.groupLevels, a.groupAsked = g.levels, g.asked
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
 		g.l.accounts[tp.Topic] = map[*account]*Group{}

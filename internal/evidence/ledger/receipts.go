@@ -103,6 +103,10 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
 		a.listed, a.listedOn, a.listedIn, a.redirected = offset, conn, a.owner, -1
+		// A client resets its position only after it has found no committed offset.
+		if a.groupAsked.Load() < a.owner.since.Seq {
+			a.trustWaitingFetches()
+		}
 		a.markListed(offset)
 		for _, r := range a.readers {
 			r.markListed(offset)
@@ -118,11 +122,17 @@ func (p *Partition) ListedStart(client Client) {
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
 		a.listedIn = a.owner
-		for _, r := range a.readers {
-			for i := range r.waiting {
-				if sent := &r.waiting[i]; sent.readIn == a.owner {
-					sent.period = a.owner
-				}
+		a.trustWaitingFetches()
+	}
+}
+
+// trustWaitingFetches ends the doubt whether the fetches that have waited in the owner's period were
+// sent in an earlier one.
+func (a *account) trustWaitingFetches() {
+	for _, r := range a.readers {
+		for i := range r.waiting {
+			if sent := &r.waiting[i]; sent.readIn == a.owner {
+				sent.period = a.owner
 			}
 		}
 	}

@@ -213,6 +213,7 @@ func TestLateRequestThatWaitsIsNoEvidenceForAReset(t *testing.T) {
 			conn.fetch(10, 10)
 			m.w.end = 11
 			conn.complete(11)
+			m.NoteOffsetFetch()
 			if c.listedAfter {
 				m.w.p.Listed(conn.last.Conn, conn.last.Client, 11)
 			}
@@ -232,6 +233,7 @@ func TestFetchThatFollowsALookupOfTheStartIsNotLate(t *testing.T) {
 	m, c := w.join("g", "m", "c"), w.dial("c").fetch(0, 0)
 	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 	m.rebalanceEagerly()
+	m.NoteOffsetFetch()
 	w.p.ListedStart(c.last.Client)
 	c.fetch(0, 0)
 	w.end = 3
@@ -254,6 +256,7 @@ func TestQueryOfTheEndAfterAWaitIsNoReset(t *testing.T) {
 			c.fetch(10, 10)
 			m.w.end = 11
 			c.complete(11)
+			m.NoteOffsetFetch()
 			if isLibrdkafka {
 				m.w.p.ListedStart(c.last.Client)
 			}
@@ -274,6 +277,21 @@ func waitAcrossARebalance() (*testMember, *testConn) {
 	m.w.end = 11
 	c.complete(11)
 	return m, c
+}
+
+// librdkafka sends no OffsetFetch if the application assigns its own offsets.
+func TestQueryOfTheEndWithoutAnOffsetFetchIsNoReset(t *testing.T) {
+	m, c := fetchedFrom(0)
+	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
+	m.NoteOffsetFetch() // at its first start, it had no offsets
+	c.fetch(10, 10)
+	m.rebalanceEagerly()
+	c.fetch(10, 10)
+	m.w.end = 11
+	c.complete(11)
+	m.w.p.Listed(c.last.Conn, c.last.Client, 11)
+	c.fetch(11, 11)
+	require.Empty(t, m.Skipped())
 }
 
 func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
