@@ -129,9 +129,6 @@ func recordUse(l *ledger.Ledger, group string, req kmsg.Request) {
 	case *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest, *kmsg.OffsetFetchRequest:
 		if g, exists := l.Group(group); exists {
 			g.NoteUse()
-			if req.Key() == int16(wire.OffsetFetch) {
-				g.NoteOffsetFetch()
-			}
 		}
 	}
 }

@@ -79,9 +79,7 @@ func (h *Handler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest,
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
 			})
-			if p.Timestamp == partitionlog.TimestampEarliest {
-				part.Deliveries.ListedStart(ledgerClient(r))
-			} else {
+			if p.Timestamp != partitionlog.TimestampEarliest {
 				part.Deliveries.Listed(ledgerConn(r), ledgerClient(r), found.Offset)
 			}
 			return wire.None

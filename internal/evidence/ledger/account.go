@@ -3,7 +3,6 @@ package ledger
 import (
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -30,20 +29,17 @@ type account struct {
 	ownerStart *int64
 
 	readers    []*reader
-	sweepAt    int     // the number of readers at which closed ones are retired
-	deliveries         // to retired readers that were the group's
-	maybe      spans   // may have reached the group
-	listed     int64   // the latest result of an owner's ListOffsets
-	listedOn   Conn    // the connection of that request
-	listedIn   *period // the period of its latest lookup, even one of the log start
-	redirected int64   // the offset of a later fetch on it that was sent to a follower, or -1
+	sweepAt    int   // the number of readers at which closed ones are retired
+	deliveries       // to retired readers that were the group's
+	maybe      spans // may have reached the group
+	listed     int64 // the latest result of an owner's ListOffsets
+	listedOn   Conn  // the connection of that request
+	redirected int64 // the offset of a later fetch on it that was sent to a follower, or -1
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 
 	isolation   isolation   // of the latest owner that fetched
 	groupLevels *seenLevels // shared by the group's accounts
-
-	groupAsked *atomic.Uint64 // shared too; see Group.NoteOffsetFetch
 
 	committed int64 // -1 if there is no committed offset
 	withinLog int64 // the latest committed offset that was not beyond the log end
@@ -116,7 +112,7 @@ func (g *Group) withAccount(tp TopicPartition, cause model.EventKind, fn func(*a
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKind, log Log) *account {
 	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, staleEpoch: -1, starts: noStarts()}
-	a.groupLevels, a.groupAsked = g.levels, g.asked
+	a.groupLevels = g.levels
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
 		g.l.accounts[tp.Topic] = map[*account]*Group{}

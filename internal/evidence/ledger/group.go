@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -23,7 +22,6 @@ type Group struct {
 
 	accounts map[TopicPartition]*account
 	levels   *seenLevels
-	asked    *atomic.Uint64 // see NoteOffsetFetch
 	rejected rejectedCommits
 	doubles  findings
 	// skips and commits are the findings of closed accounts.
@@ -34,7 +32,7 @@ type Group struct {
 }
 
 func newGroup(l *Ledger, id string) *Group {
-	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}, levels: new(seenLevels), asked: new(atomic.Uint64)}
+	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}, levels: new(seenLevels)}
 	g.Ownership = ownership.NewGroup(id, l.env, observer{g})
 	return g
 }
@@ -75,9 +73,6 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 
 // NoteUse records that a client has committed or fetched the group's offsets.
 func (g *Group) NoteUse() { g.used = true }
-
-// NoteOffsetFetch records the sequence number of the latest request for the committed offsets.
-func (g *Group) NoteOffsetFetch() { g.asked.Store(g.l.Seq()) }
 
 // IsUsed reports whether the group has had a member, or a client has committed or fetched its offsets. It
 // is false for a group that only the test has created.

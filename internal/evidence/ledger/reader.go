@@ -1,10 +1,6 @@
 package ledger
 
-import (
-	"slices"
-
-	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-)
+import "slices"
 
 // reader is a connection that fetches a partition under the client ID of one of a group's owners.
 //
@@ -21,8 +17,6 @@ type reader struct {
 
 	// mayBeStale means that its only request in this period may have been sent in an earlier one.
 	mayBeStale bool
-	// askedIn is the earlier period in which its latest request may have been sent, or nil.
-	askedIn *period
 
 	isolation isolation
 
@@ -218,14 +212,9 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	a.groupLevels.add(r.isolation)
 	first := !r.started || r.period != a.owner
 	sent, next := response{Span: read, period: a.owner}, f.Next
-	followsLate := f.First && r.askedIn != nil
-	if earlier := r.earlierPeriodOf(f, first); earlier != nil { // the next request has its position checked too
-		sent.period, sent.listed = earlier, a.mayPrecedeLookup(f)
-		if first {
-			next = f.Offset
-		} else {
-			sent.readIn = a.owner
-		}
+	if first && r.started && f.Offset == r.next && f.Offset != a.committed {
+		// The request may be from the earlier period, so the next one has its position checked too.
+		sent.period, sent.listed, next = r.period, a.mayPrecedeLookup(f), f.Offset
 	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
 	startsAtStale := *a.ownerStart == noStart && f.Offset == a.staleCommit
@@ -250,7 +239,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	// The position that follows a leftover fetcher is the owner's real one, and is checked instead.
 	withdrawn := endsLeftover && r.withdrawLeftoverSkips()
 	out.Positioned = out.Positioned || withdrawn
-	if first || withdrawn || followsLate || f.Offset > r.next {
+	if first || withdrawn || f.Offset > r.next {
 		if !startsAtCommit {
 			a.confirmAll(f.Offset, a.owner)
 		}
@@ -260,24 +249,4 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.start, r.next, r.late = min(r.start, f.Offset), next, response{}
 	a.record(&r.sent, read)
 	r.await(sent)
-}
-
-// earlierPeriodOf returns the earlier period in which an owner's request may have been sent, or nil.
-// It remembers that period for the later reads of a request that waits, if the client is known to
-// discard such records. With other clients, a query of the log end would otherwise look like a reset.
-func (r *reader) earlierPeriodOf(f Fetch, isFirstInPeriod bool) *period {
-	a := r.a
-	switch {
-	case isFirstInPeriod && r.started && f.Offset == r.next && f.Offset != a.committed:
-		r.askedIn = r.period
-	case isFirstInPeriod || f.First:
-		r.askedIn = nil
-	case a.listedIn == a.owner: // the client has looked up its new position before this read
-		r.askedIn = nil
-	}
-	earlier := r.askedIn
-	if !a.owner.origin.Traits.Has(clientprofile.FetchesLostPartitions) {
-		r.askedIn = nil
-	}
-	return earlier
 }

@@ -24,8 +24,6 @@ type response struct {
 	// listed means that ListOffsets has returned an offset in the span or at its end. A client that
 	// starts there in a later period may have reset its position without receiving anything.
 	listed bool
-	// readIn is the period of the read, if period is an earlier one only because of reader.askedIn.
-	readIn *period
 }
 
 // leadsTo reports whether a client that took a part of the response could be at offset.
@@ -102,38 +100,11 @@ func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
-		a.listed, a.listedOn, a.listedIn, a.redirected = offset, conn, a.owner, -1
-		// A client resets its position only after it has found no committed offset.
-		if a.groupAsked.Load() < a.owner.since.Seq {
-			a.trustWaitingFetches()
-		}
+		a.listed, a.listedOn, a.redirected = offset, conn, -1
 		a.markListed(offset)
 		for _, r := range a.readers {
 			r.markListed(offset)
 			r.late.listed = r.late.listed || r.late.leadsTo(offset)
-		}
-	}
-}
-
-// ListedStart records that a client has looked up the log start offset. librdkafka does so in a query
-// of the watermarks, but not when it resets its position to the log end.
-func (p *Partition) ListedStart(client Client) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, a := range p.owned[client] {
-		a.listedIn = a.owner
-		a.trustWaitingFetches()
-	}
-}
-
-// trustWaitingFetches ends the doubt whether the fetches that have waited in the owner's period were
-// sent in an earlier one.
-func (a *account) trustWaitingFetches() {
-	for _, r := range a.readers {
-		for i := range r.waiting {
-			if sent := &r.waiting[i]; sent.readIn == a.owner {
-				sent.period = a.owner
-			}
 		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
 func requireCannotCheck(t *testing.T, all []Finding, what string) {
@@ -195,128 +194,15 @@ func TestLateRequestIsNoEvidenceForAReset(t *testing.T) {
 	}
 }
 
-// Such a request can also wait for a record, which librdkafka discards before it resets its position.
-func TestLateRequestThatWaitsIsNoEvidenceForAReset(t *testing.T) {
-	for name, c := range map[string]struct{ listedBefore, listedAfter, isProven bool }{
-		"a reset":                       {listedAfter: true},
-		"a position that has outlasted": {isProven: true},
-		"a query of the watermarks":     {listedBefore: true, listedAfter: true, isProven: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m, conn := fetchedFrom(0)
-			m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
-			conn.fetch(10, 10)
-			m.rebalanceEagerly()
-			if c.listedBefore {
-				m.w.p.Listed(conn.last.Conn, conn.last.Client, 10)
-			}
-			conn.fetch(10, 10)
-			m.w.end = 11
-			conn.complete(11)
-			m.NoteOffsetFetch()
-			if c.listedAfter {
-				m.w.p.Listed(conn.last.Conn, conn.last.Client, 11)
-			}
-			conn.fetch(11, 11)
-			if c.isProven {
-				require.Empty(t, m.Skipped())
-			} else {
-				requireCannotCheck(t, m.Skipped(), "offset 10")
-			}
-		})
-	}
-}
-
-func TestFetchThatFollowsALookupOfTheStartIsNotLate(t *testing.T) {
-	w := newWorld()
-	w.end = 0
-	m, c := w.join("g", "m", "c"), w.dial("c").fetch(0, 0)
-	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
-	m.rebalanceEagerly()
-	m.NoteOffsetFetch()
-	w.p.ListedStart(c.last.Client)
-	c.fetch(0, 0)
-	w.end = 3
-	c.complete(3)
-	w.p.Listed(c.last.Conn, c.last.Client, 3) // the application queries the watermarks
-	c.fetch(3, 3)
-	require.Empty(t, m.Skipped())
-}
-
 // An application that stores its own offsets resumes at the same position, and may then query its lag.
+// A client that discards the record and resets its position sends the same requests.
 func TestQueryOfTheEndAfterAWaitIsNoReset(t *testing.T) {
-	for name, isLibrdkafka := range map[string]bool{"endOffsets of Java": false, "watermarks of librdkafka": true} {
-		t.Run(name, func(t *testing.T) {
-			m, c := fetchedFrom(0)
-			if isLibrdkafka {
-				m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
-			}
-			c.fetch(10, 10)
-			m.rebalanceEagerly()
-			c.fetch(10, 10)
-			m.w.end = 11
-			c.complete(11)
-			m.NoteOffsetFetch()
-			if isLibrdkafka {
-				m.w.p.ListedStart(c.last.Client)
-			}
-			m.w.p.Listed(c.last.Conn, c.last.Client, 11)
-			c.fetch(11, 11)
-			require.Empty(t, m.Skipped())
-		})
-	}
-}
-
-// waitAcrossARebalance returns a librdkafka member that may have discarded the record at offset 10.
-func waitAcrossARebalance() (*testMember, *testConn) {
 	m, c := fetchedFrom(0)
-	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
 	c.fetch(10, 10)
 	m.rebalanceEagerly()
 	c.fetch(10, 10)
 	m.w.end = 11
 	c.complete(11)
-	return m, c
-}
-
-// librdkafka sends no OffsetFetch if the application assigns its own offsets.
-func TestQueryOfTheEndWithoutAnOffsetFetchIsNoReset(t *testing.T) {
-	m, c := fetchedFrom(0)
-	m.from.Origin.(*Origin).Traits = clientprofile.FetchesLostPartitions
-	m.NoteOffsetFetch() // at its first start, it had no offsets
-	c.fetch(10, 10)
-	m.rebalanceEagerly()
-	c.fetch(10, 10)
-	m.w.end = 11
-	c.complete(11)
-	m.w.p.Listed(c.last.Conn, c.last.Client, 11)
-	c.fetch(11, 11)
-	require.Empty(t, m.Skipped())
-}
-
-func TestLateRequestCanFollowOneThatHasWaited(t *testing.T) {
-	for name, listsStart := range map[string]bool{"a reset": false, "a seek to the high watermark": true} {
-		t.Run(name, func(t *testing.T) {
-			m, c := waitAcrossARebalance()
-			m.rebalanceEagerly()
-			m.w.end = 15
-			c.fetch(11, 15)
-			if listsStart {
-				m.w.p.ListedStart(c.last.Client)
-			}
-			m.w.p.Listed(c.last.Conn, c.last.Client, 15)
-			c.fetch(15, 15)
-			requireCannotCheck(t, m.Skipped(), "offsets 11-14")
-		})
-	}
-}
-
-// An application that stores its own offsets returns to a record that it has not processed.
-func TestRequestThatRepeatsOneThatHasWaitedIsNotLate(t *testing.T) {
-	m, c := waitAcrossARebalance()
-	m.rebalanceEagerly()
-	c.fetch(10, 11)
-	m.w.p.ListedStart(c.last.Client)
 	m.w.p.Listed(c.last.Conn, c.last.Client, 11)
 	c.fetch(11, 11)
 	require.Empty(t, m.Skipped())
