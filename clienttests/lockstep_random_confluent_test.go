@@ -25,9 +25,6 @@ func librdkafkaScriptClients() (clients []matrixClient) {
 				}
 				c := &rdScriptConsumer{scriptConsumer: m.consumer, client: client, uncommitted: map[scriptPartition]kafka.TopicPartition{}}
 				err = c.consume(m.topics(), stop)
-				if closeAfterFatalError.applies(c.deployment) && c.mayFail() {
-					return err
-				}
 				return errors.Join(err, client.Close())
 			})
 		}

@@ -32,7 +32,6 @@ const (
 	storesBeforeHandler    exclusion = "stores a record's offset before the handler runs"
 	closeWithPendingEvent  exclusion = "With a rebalance event pending, `Close` can block"
 	closeAfterUnsubscribe  exclusion = "After `Unsubscribe`, `Close` does not leave"
-	closeAfterFatalError   exclusion = "`Close` blocks forever after a fatal error"
 
 	stickyWithRandomIDs    exclusion = "depends on the hashes of member IDs"
 	restartBeforeSync      exclusion = "if its broker restarts before it has read its assignment"
@@ -59,7 +58,6 @@ var exclusions = map[exclusion]func(deployment) bool{
 	storesBeforeHandler:    func(d deployment) bool { return d.library() == librdkafkaLibrary && d.commits == autoCommits },
 	closeWithPendingEvent:  clientIs(librdkafkaLibrary),
 	closeAfterUnsubscribe:  clientIs("librdkafka cooperative-sticky"),
-	closeAfterFatalError:   func(d deployment) bool { return d.library() == librdkafkaLibrary && d.static && !d.usesKIP848() },
 	fetchesLostPartition: func(d deployment) bool {
 		return d.library() == librdkafkaLibrary && !d.ownIDs && slices.Max(d.sizes) > 1
 	},

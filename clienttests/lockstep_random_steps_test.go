@@ -255,7 +255,7 @@ func (r *scriptRun) fence(in *scriptInstance) {
 		return
 	}
 	r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
-	if r.supervised || in.client.name != "Java KIP-848" {
+	if r.supervised || !r.isNative() || !r.usesKIP848() {
 		r.restart(in)
 		return
 	}

@@ -185,7 +185,7 @@ func (m *MemberHandle) Evict() error {
 //   - In a classic group, only that one request fails. franz-go and sarama join again, and the waits
 //     allow half of [WaitLimit] for that. Java and librdkafka report a fatal error.
 //   - Under KIP-848 it cannot rejoin, because its instance ID is still taken. Restart its client, or
-//     evict it. librdkafka only repeats its heartbeat, which succeeds and ends the fence.
+//     evict it. librdkafka 2.14 only repeats its heartbeat, which succeeds and ends the fence.
 //
 // docs/faults.md shows how to replace a static member with a second client instead.
 func (m *MemberHandle) Fence() error {

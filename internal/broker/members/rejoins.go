@@ -18,7 +18,7 @@ type rejoin struct {
 	fencedAt time.Time // when a fence rejected its classic request
 	// isLockedOut means that a fence has rejected the heartbeat of a static KIP-848 member, and that none
 	// has succeeded since. Its instance ID is still taken, so the coordinator rejects its joins too.
-	// librdkafka does not join, but repeats its heartbeat.
+	// librdkafka 2.14 does not join, but repeats its heartbeat.
 	isLockedOut     bool
 	hasJoinedInVain bool // it is locked out and has tried to join, so no heartbeat will renew its session
 
