@@ -133,7 +133,7 @@ func TestSilentMembersExpireTogether(t *testing.T) {
 	}
 }
 
-// Under KIP-848, librdkafka repeats a heartbeat that has got FENCED_INSTANCE_ID.
+// Under KIP-848, librdkafka 2.14 repeats a heartbeat that has got FENCED_INSTANCE_ID.
 func TestFencedStaticMemberThatContinuesStaysAlive(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		g := k.Group("g")
