@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/IBM/sarama v1.41.2
-	github.com/fakekafka/fakekafka v0.0.0-20270108084736-c90059a8c6bd
+	github.com/fakekafka/fakekafka v0.0.0-20270108101352-0d1de7ae277a
 	github.com/rcrowley/go-metrics v0.0.0-20201227073835-cf1acfcdf475
 	github.com/xdg-go/scram v1.1.2
 )

@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/containerd/errdefs v1.0.0
-	github.com/fakekafka/fakekafka v0.0.0-20270108084736-c90059a8c6bd
+	github.com/fakekafka/fakekafka v0.0.0-20270108101352-0d1de7ae277a
 	github.com/moby/moby/api v1.54.1
 	github.com/testcontainers/testcontainers-go v0.42.0
 )
