@@ -20,10 +20,9 @@ require (
 )
 
 require (
-	github.com/gofrs/flock v0.12.1 // indirect
-	github.com/tidwall/btree v1.7.0 // indirect
-	github.com/xdg-go/scram v1.4.1 // indirect
-	go.yaml.in/yaml/v3 v3.0.5 // indirect
-	golang.org/x/sys v0.45.0 // indirect
-	golang.org/x/text v0.39.0 // indirect
+	github.com/gofrs/flock v0.13.2 // indirect
+	github.com/tidwall/btree v1.8.2 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )

@@ -65,7 +65,7 @@ type Codecs struct {
 
 	gzipW      *gzip.Writer
 	gzipWLevel int
-	lz4W       *lz4.Writer
+	lz4W       io.WriteCloser // a *lz4.Writer, whose generic fields each importer would compile again
 	zstdW      interface{ EncodeAll(src, dst []byte) []byte }
 	zstdWLevel int
 }
@@ -282,12 +282,13 @@ func (c *Codecs) compress(dst []byte, codec, level int, uncompressed []byte) ([]
 		if c.lz4W == nil {
 			c.lz4W = lz4.NewWriter(nil)
 		}
-		c.lz4W.Reset(out)
-		if err := c.lz4W.Apply(lz4.BlockSizeOption(lz4.Block64Kb), lz4.ChecksumOption(false), lz4.ConcurrencyOption(1),
+		w := c.lz4W.(*lz4.Writer)
+		w.Reset(out)
+		if err := w.Apply(lz4.BlockSizeOption(lz4.Block64Kb), lz4.ChecksumOption(false), lz4.ConcurrencyOption(1),
 			lz4.CompressionLevelOption(lz4Level(level))); err != nil {
 			return dst, fmt.Errorf("lz4: %w", err)
 		}
-		return finish(out, c.lz4W, uncompressed)
+		return finish(out, w, uncompressed)
 	case CodecZstd:
 		if level == 0 {
 			level = 3

@@ -137,7 +137,7 @@ func requireSameResultsAsKafka(t *testing.T, codec int, file string) {
 		_, err := fmt.Sscanf(line, "%d %d %x", &want, &count, &compressed)
 		require.NoError(t, err)
 		_, rejected := newTestLog().Append(t0, compressedBatch(codec, count, compressed), AppendOptions{})
-		if want == 0 && !strings.Contains(line, "malformed") && (rejected == nil || !strings.Contains(line, "either")) {
+		if want == 0 && !strings.Contains(line, "malformed") {
 			require.Nil(t, rejected, line)
 			continue
 		}

@@ -6,17 +6,17 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/fakekafka/fakekafka v0.0.0-20270108101352-0d1de7ae277a
-	github.com/klauspost/compress v1.19.1
+	github.com/klauspost/compress v1.21.1
 	github.com/twmb/franz-go v1.19.0
-	github.com/twmb/franz-go/pkg/kmsg v1.14.0
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 )
 
 require (
-	github.com/gofrs/flock v0.12.1 // indirect
-	github.com/pierrec/lz4/v4 v4.1.22 // indirect
-	github.com/tidwall/btree v1.7.0 // indirect
-	golang.org/x/crypto v0.38.0 // indirect
-	golang.org/x/sync v0.14.0 // indirect
-	golang.org/x/sys v0.33.0 // indirect
-	golang.org/x/text v0.25.0 // indirect
+	github.com/gofrs/flock v0.13.2 // indirect
+	github.com/pierrec/lz4/v4 v4.2.1 // indirect
+	github.com/tidwall/btree v1.8.2 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/sync v0.25.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )

@@ -19,9 +19,6 @@ from packaging.version import Version
 
 CHECKOUT = Path(__file__).resolve().parent.parent.parent
 
-# The dependency versions of every release artifact. go.mod has only the minimums.
-PINS = "tools/dist/pins.mod"
-
 # The macOS tags name the oldest release that Go supports. The Linux binary is static,
 # so it runs with glibc and with musl.
 PLATFORMS = {
@@ -121,7 +118,7 @@ def go(*arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
 
 def check_go() -> None:
     """Fail unless the Go sources and a Go that can compile them are present."""
-    if not all((CHECKOUT / path).exists() for path in ("cmd/fakekafka", PINS)):
+    if not (CHECKOUT / "cmd/fakekafka").exists():
         fail(
             "this package compiles cmd/fakekafka, so it needs the whole repository."
             " Install clients/python from a checkout or a git URL."
@@ -159,7 +156,6 @@ def native_target() -> tuple[str, str]:
 def compile_command(target: str, binary: Path) -> None:
     system, architecture = target.split("_")
     flags = [
-        f"-modfile={PINS}",
         "-trimpath",
         "-gcflags=all=-dwarf=false",  # as in CI, which then reuses its build cache
         f"-ldflags=-s -w -X main.version={command_version()}",

@@ -19,7 +19,7 @@ func TestLicenseFilesAreCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	thirdParty, err := notices(checkout, "./cmd/fakekafka", targets, usePins)
+	thirdParty, err := notices(checkout, "./cmd/fakekafka", targets)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func (r *release) runGoReleaser() (binaries map[string][]byte, archives []artifa
 func (r *release) prepareGoReleaser(dir string) error {
 	var config bytes.Buffer
 	configErr := template.Must(template.New("").Delims("[[", "]]").Parse(goreleaserConfig)).Execute(&config, map[string]any{
-		"Root": r.root, "Version": r.version, "Time": r.time, "Targets": r.targets, "UsePins": usePins,
+		"Root": r.root, "Version": r.version, "Time": r.time, "Targets": r.targets,
 	})
 	readme, readmeErr := os.ReadFile(filepath.Join(r.root, "README.md"))
 	changelog, changelogErr := os.ReadFile(filepath.Join(r.root, "CHANGELOG.md"))

@@ -13,7 +13,7 @@ builds:
       [[- range .Targets ]]
       - [[ . ]]
       [[- end ]]
-    flags: [-trimpath, "[[ .UsePins ]]"]
+    flags: [-trimpath]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
     mod_timestamp: "[[ .Time.Unix ]]"
 

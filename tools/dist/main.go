@@ -22,10 +22,6 @@ const (
 	projectURL = "https://github.com/fakekafka/fakekafka"
 	summary    = "A Kafka broker for tests and local development"
 	pythonDir  = "clients/python"
-
-	// pinsFile has the dependency versions of the command. hatch_build.py in pythonDir uses it too.
-	pinsFile = "tools/dist/pins.mod"
-	usePins  = "-modfile=" + pinsFile // for a Go command at the top of the checkout
 )
 
 // target is a platform that gets an archive and a wheel. Linux also gets an image.

@@ -18,12 +18,11 @@ var licenseName = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|patents)([
 
 // notices returns the license texts of Go and of the modules that a package links on any of the
 // targets. It fails if a module has none.
-func notices(moduleDir, pkg string, targets []target, buildFlags ...string) ([]byte, error) {
+func notices(moduleDir, pkg string, targets []target) ([]byte, error) {
 	files := map[string]string{} // paths by title
 	for _, t := range targets {
 		const format = "{{with .Module}}{{if .Version}}{{.Path}}@{{.Version}}\t{{.Dir}}\t{{$.Dir}}{{end}}{{end}}"
-		args := slices.Concat([]string{"list", "-deps", "-f", format}, buildFlags, []string{pkg})
-		out, err := run(moduleDir, t.goEnv(), "go", args...)
+		out, err := run(moduleDir, t.goEnv(), "go", "list", "-deps", "-f", format, pkg)
 		if err != nil {
 			return nil, err
 		}

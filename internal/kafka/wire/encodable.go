@@ -9,8 +9,7 @@ import (
 )
 
 // CheckEncodable returns an error that names the first string in a message that exceeds the
-// protocol's limit of 32767 bytes. For such a message, AppendTo returns nil since kmsg 1.15.2.
-// Earlier versions write a frame that clients cannot read.
+// protocol's limit of 32767 bytes. For such a message, AppendTo returns nil.
 func CheckEncodable(message any) error {
 	if path, size := overlong(reflect.ValueOf(message)); size > 0 {
 		return fmt.Errorf("the string %s has %d bytes; the protocol allows %d", path[min(1, len(path)):], size, math.MaxInt16)

@@ -81,19 +81,19 @@ class User:
     def assert_installed(self, version: str, python_version: str) -> None:
         command = self.bin / "fakekafka"
         assert not command.read_bytes().startswith(b"#!")
-        assert_pinned(command)
+        assert_required_versions(command)
         assert self.run(command, "-version").startswith(f"fakekafka {version}, ")
         output = self.run(self.bin / "python", "-B", "-c", PROGRAM)
         assert output.splitlines()[-1] == python_version
 
 
-def assert_pinned(command: Path) -> None:
-    """Compare the list of modules that Go embeds in a program with the pins."""
+def assert_required_versions(command: Path) -> None:
+    """Compare the list of modules that Go embeds in a program with go.mod."""
     text = command.read_bytes().decode("latin-1")
     linked = set(re.findall(r"\ndep\t(\S+)\t(\S+)", text))
-    pins = (CHECKOUT / "tools/dist/pins.mod").read_text()
+    required = (CHECKOUT / "go.mod").read_text()
     assert linked
-    assert linked <= set(re.findall(r"(\S+) (v\d\S+)", pins))
+    assert linked <= set(re.findall(r"(\S+) (v\d\S+)", required))
 
 
 def git(directory: Path, *arguments: str | Path) -> str:
@@ -189,12 +189,6 @@ def test_old_go_is_explained(tree: Path, tmp_path: Path) -> None:
 def test_missing_go_sources_are_explained(repository: Path, tmp_path: Path) -> None:
     shutil.copytree(repository / "clients/python", tmp_path / "copy/clients/python")
     output = User(tmp_path, "go").build(tmp_path / "copy", "--wheel", fails=True)
-    assert "needs the whole repository" in output
-
-
-def test_missing_pins_are_explained(tree: Path, tmp_path: Path) -> None:
-    shutil.rmtree(tree / "tools")
-    output = User(tmp_path, "go").build(tree, "--wheel", fails=True)
     assert "needs the whole repository" in output
 
 

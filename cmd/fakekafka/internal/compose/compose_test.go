@@ -94,6 +94,11 @@ func TestLayouts(t *testing.T) {
 			file: services(oneBroker, `app: {image: alpine, umask: "0022", networks: {default: {use_service_name_alias: false}}}`),
 			want: "kafka#1=9092",
 		},
+		"a pre_start hook with a container's attributes": {
+			file: services(oneBroker, `app: {image: alpine, pre_start: [{command: [migrate], entrypoint: [sh, -c],`+
+				` volumes: ["./migrations:/migrations"], env_file: [{path: app.env, required: false}]}]}`),
+			want: "kafka#1=9092",
+		},
 		"setup through an IPv6 address": {
 			file: "networks: {n: {}}\n" + services(`k: {image: apache/kafka, networks: {n: {ipv6_address: "fd00::2"}}}`, onZooKeeper("other", "z:1"),
 				`init: {image: apache/kafka, networks: [n], command: "kafka-topics --create --topic t --bootstrap-server [fd00::2]:9092"}`),

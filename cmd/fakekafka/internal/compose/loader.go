@@ -28,11 +28,7 @@ type loaded struct {
 	advice    string // see measurer.advice
 }
 
-// newerAttribute matches the schema's error for valid attributes that compose-go v2.14 does not
-// know. Its later releases would raise logrus and testify in every module that requires ours.
-var newerAttribute = regexp.MustCompile(`additional properties '(jobs|umask|use_service_name_alias)' not allowed$`)
-
-// missingPullPolicy matches the error of later releases, such as v2.16, for a marker in pull_policy.
+// missingPullPolicy matches the schema's error for a marker in pull_policy, which has a fixed set of values.
 var missingPullPolicy = regexp.MustCompile(`\.pull_policy '[^']*` + markers.String())
 
 func loadFiles(paths []string, o Options) (_ *loaded, err error) {
@@ -46,7 +42,7 @@ func loadFiles(paths []string, o Options) (_ *loaded, err error) {
 	}
 	// The schema does not describe version 1.
 	err = l.merge(!slices.ContainsFunc(l.details.ConfigFiles, func(f types.ConfigFile) bool { return f.Config != nil }))
-	if err != nil && (newerAttribute.MatchString(err.Error()) || missingPullPolicy.MatchString(err.Error())) {
+	if err != nil && missingPullPolicy.MatchString(err.Error()) {
 		err = l.merge(false)
 	}
 	if err == nil {

@@ -17,8 +17,7 @@ type variables struct {
 	missing map[string]string // the file's explanation, or "", by name
 }
 
-// marker stands for a missing value. It satisfies the schema's patterns for names, and that of
-// compose-go v2.14 for pull_policy.
+// marker stands for a missing value. It satisfies the schema's patterns for names.
 func marker(name string) string { return "missing-variable-" + name + "-marker" }
 
 var (
