@@ -15,7 +15,7 @@ func frameOf(t *testing.T, correlationID int32, resp kmsg.Response) []byte {
 	return frame
 }
 
-// nilOnOverflow encodes like kmsg 1.15.2 and later do when a field is too long.
+// nilOnOverflow encodes as kmsg does when a list is too long.
 type nilOnOverflow struct{ *kmsg.MetadataResponse }
 
 func (nilOnOverflow) AppendTo([]byte) []byte { return nil }
@@ -26,11 +26,9 @@ func TestAppendResponseRejectsOverlongString(t *testing.T) {
 		require.Greater(t, len(frameOf(t, 1, resp)), 32767)
 
 		*resp.Brokers[1].Rack += "r"
-		for _, resp := range []kmsg.Response{resp, nilOnOverflow{resp}} {
-			out, err := AppendResponse([]byte("before"), 1, resp)
-			require.ErrorContains(t, err, "Brokers[1].Rack has 32768 bytes")
-			require.Equal(t, "before", string(out))
-		}
+		out, err := AppendResponse([]byte("before"), 1, resp)
+		require.ErrorContains(t, err, "Brokers[1].Rack has 32768 bytes")
+		require.Equal(t, "before", string(out))
 	}
 	_, err := AppendResponse(nil, 1, nilOnOverflow{new(kmsg.MetadataResponse)})
 	require.ErrorContains(t, err, "2 GiB")

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"math"
@@ -16,13 +17,8 @@ func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) ([]byte
 	out = appendResponseHeader(out, correlationID, Key(resp.Key()), resp.GetVersion())
 	out = resp.AppendTo(out)
 	size := len(out) - start - 4
-	if out == nil || size > math.MaxInt16 {
-		if err := CheckEncodable(resp); err != nil {
-			return dst, err
-		}
-		if out == nil || int64(size) > math.MaxInt32 {
-			return dst, errors.New("it exceeds the protocol's limit of 2 GiB")
-		}
+	if out == nil || int64(size) > math.MaxInt32 { // kmsg returns nil if a field is too long
+		return dst, cmp.Or(CheckEncodable(resp), errors.New("it exceeds the protocol's limit of 2 GiB"))
 	}
 	binary.BigEndian.PutUint32(out[start:], uint32(size))
 	return out, nil
