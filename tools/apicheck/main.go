@@ -1,6 +1,9 @@
 // Apicheck reports changes to a module's public packages that can break a program that uses them.
 //
-//	apicheck OLD_DIR NEW_DIR
+//	apicheck OLD_DIR NEW_DIR [FOLDER[.PREFIX]...]
+//
+// If folders are given, only their packages count as public. With a prefix, as in groups.Event, the
+// package counts as internal, except for the constants, functions and aliases that have the prefix.
 //
 // It runs apidiff on each public package. By itself, apidiff compares types from other packages by
 // name only. Apicheck treats the internal types that a public package exposes as its own: they may
@@ -27,11 +30,11 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: apicheck OLD_DIR NEW_DIR")
+	if len(os.Args) < 3 {
+		fmt.Fprintln(os.Stderr, "usage: apicheck OLD_DIR NEW_DIR [FOLDER[.PREFIX]...]")
 		os.Exit(2)
 	}
-	changes, err := incompatibleChanges(os.Args[1], os.Args[2])
+	changes, err := incompatibleChanges(os.Args[1], os.Args[2], os.Args[3:])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "apicheck:", err)
 		os.Exit(2)
@@ -43,17 +46,22 @@ func main() {
 }
 
 // incompatibleChanges compares the modules in two directories and returns one line per change.
-func incompatibleChanges(oldDir, newDir string) ([]string, error) {
-	before, err := load(oldDir)
+func incompatibleChanges(oldDir, newDir string, only []string) ([]string, error) {
+	prefixes := map[string]string{} // by folder
+	for _, arg := range only {
+		folder, prefix, _ := strings.Cut(arg, ".")
+		prefixes[folder] = prefix
+	}
+	before, err := load(oldDir, prefixes)
 	if err != nil {
 		return nil, err
 	}
-	after, err := load(newDir)
+	after, err := load(newDir, prefixes)
 	if err != nil {
 		return nil, err
 	}
-	if len(before.public) == 0 {
-		return nil, fmt.Errorf("%s has no public package", oldDir)
+	if len(before.public) < max(1, len(prefixes)) {
+		return nil, fmt.Errorf("%s lacks a public package: want %q, found %q", oldDir, only, slices.Sorted(maps.Keys(before.public)))
 	}
 	after.addUnreleasedTypes(before)
 	var changes []string
@@ -64,7 +72,7 @@ func incompatibleChanges(oldDir, newDir string) ([]string, error) {
 		}
 		report := apidiff.Changes(before.view(path, before), after.view(path, before))
 		for _, c := range report.Changes {
-			if !c.Compatible {
+			if !c.Compatible && strings.HasPrefix(c.Message, before.prefix[path]) {
 				changes = append(changes, path+": "+c.Message)
 			}
 		}
@@ -75,19 +83,21 @@ func incompatibleChanges(oldDir, newDir string) ([]string, error) {
 // module holds the type information of one version of a module.
 type module struct {
 	public map[string]*types.Package // by import path
+	prefix map[string]string         // of the names that count, by import path
 	// unreleased lists the types that a program written against the released version cannot name
 	// directly. It can use them only through the names of a released package.
 	unreleased []*types.TypeName
 }
 
-func load(dir string) (*module, error) {
+// load reads a module. If prefixes has folders, the packages in other folders count as internal.
+func load(dir string, prefixes map[string]string) (*module, error) {
 	root, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
 	pkgs, err := packages.Load(&packages.Config{
 		// With NeedDeps the types come from the source, which is much faster than compiling it.
-		Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
+		Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedImports | packages.NeedDeps | packages.NeedModule,
 		Dir:  dir,
 		Env:  append(os.Environ(), "GOWORK=off"),
 		ParseFile: func(fset *token.FileSet, name string, src []byte) (*ast.File, error) {
@@ -101,20 +111,27 @@ func load(dir string) (*module, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
-	m := &module{public: map[string]*types.Package{}}
+	m := &module{public: map[string]*types.Package{}, prefix: map[string]string{}}
 	for _, p := range pkgs {
-		switch {
-		case len(p.Errors) > 0:
+		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("%s: %w", dir, p.Errors[0])
-		case strings.Contains(p.PkgPath+"/", "/internal/"):
-			for _, name := range p.Types.Scope().Names() {
-				if t, ok := p.Types.Scope().Lookup(name).(*types.TypeName); ok {
-					m.unreleased = append(m.unreleased, t)
-				}
+		}
+		if len(p.GoFiles) == 0 || p.Name == "main" { // no program can import it
+			continue
+		}
+		prefix, isListed := prefixes[strings.TrimPrefix(p.PkgPath, p.Module.Path+"/")]
+		isPublic := isListed || len(prefixes) == 0 && !strings.Contains(p.PkgPath+"/", "/internal/")
+		if isPublic {
+			m.public[p.PkgPath], m.prefix[p.PkgPath] = p.Types, prefix
+		}
+		if isPublic && prefix == "" {
+			continue
+		}
+		for _, name := range p.Types.Scope().Names() {
+			// An alias must keep its name, because apidiff finds it by that name.
+			if t, ok := p.Types.Scope().Lookup(name).(*types.TypeName); ok && !(isPublic && t.IsAlias()) {
+				m.unreleased = append(m.unreleased, t)
 			}
-		case len(p.GoFiles) == 0: // it has only tests, so no program can import it
-		case p.Name != "main":
-			m.public[p.PkgPath] = p.Types
 		}
 	}
 	return m, nil

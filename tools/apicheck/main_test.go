@@ -65,7 +65,6 @@ func TestIncompatibleChanges(t *testing.T) {
 	}
 }
 
-// checkChanges checks that the report contains want, or is empty if want is.
 func TestPackageOfOnlyTestsMayBeRemoved(t *testing.T) {
 	api := "package api\nfunc Start() {}"
 	oldDir := writeFiles(t, map[string]string{
@@ -74,9 +73,10 @@ func TestPackageOfOnlyTestsMayBeRemoved(t *testing.T) {
 	checkChanges(t, oldDir, writeFiles(t, map[string]string{"go.mod": "module example.com/m\ngo 1.26", "api/api.go": api}), "")
 }
 
-func checkChanges(t *testing.T, oldDir, newDir, want string) {
+// checkChanges checks that the report contains want, or is empty if want is.
+func checkChanges(t *testing.T, oldDir, newDir, want string, only ...string) {
 	t.Helper()
-	changes, err := incompatibleChanges(oldDir, newDir)
+	changes, err := incompatibleChanges(oldDir, newDir, only)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,4 +146,28 @@ func TestMoveToPublicPackage(t *testing.T) {
 		checkChanges(t, before, before, "")
 		checkChanges(t, before, writeFiles(t, afterMove, "; Epoch int32", ""), "model: Event.Epoch: removed")
 	})
+}
+
+func TestOnlyListedPackagesArePublic(t *testing.T) {
+	before := writeFiles(t, afterMove)
+	for _, tt := range []struct {
+		name         string
+		replacements []string
+		want         string // empty for a compatible change
+	}{
+		{"unlisted package removed", []string{"util", "other"}, ""},
+		{"name without the prefix removed", []string{"Publish", "publish"}, ""},
+		{"unexposed type changed", []string{"Next() Event", "Next() Event; Close()"}, ""},
+		{"listed package changed", []string{"Await", "await"}, "api: Await: removed"},
+		{"exposed field removed", []string{"; Epoch int32", ""}, "Epoch: removed"},
+		{"name with the prefix removed", []string{"const Joined = model.Joined", ""}, "groups: Joined: removed"},
+		{"name with the prefix changed", []string{`"joined"`, `"left"`}, "groups: Joined: value changed"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			checkChanges(t, before, writeFiles(t, afterMove, tt.replacements...), tt.want, "api", "groups.Join")
+		})
+	}
+	if _, err := incompatibleChanges(before, before, []string{"api", "misspelled"}); err == nil {
+		t.Error("a folder without a package is no error")
+	}
 }
