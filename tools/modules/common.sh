@@ -12,11 +12,9 @@ public_modules() { # COMMIT: prints the directory of each nested module that use
   git ls-tree -r --name-only "$1" realkafka clients | sed -n 's:/go.mod$::p'
 }
 
-# clients/testcontainers is not in the workspace, whose versions its dependencies would raise. Its
-# tests are the module of the same name under clienttests.
+# clients/testcontainers is not in the workspace, because Testcontainers takes minutes to compile.
+# Its tests are the module of the same name under clienttests.
 in_workspace() { grep -qx "[[:space:]]*\./$1" go.work; } # MODULE
-
-alone() { GOWORK=off CGO_ENABLED=0 "$@"; } # COMMAND...: the one build of such a module
 
 requirements() { # GO.MOD: prints "PATH VERSION" for each module of this repository that it requires
   awk -v root="$root" '{ sub(/^require /, "") } index($1 "/", root "/") == 1 && $2 ~ /^v/ && $3 != "=>" { print $1, $2 }' "$1"
@@ -53,13 +51,4 @@ mixed_workspace() { # DIR MODULE...
   done
   GOWORK=$dir/go.work go work init "${uses[@]}"
   cp go.work.sum "$dir"
-}
-
-# use_clients_of gives a workspace the Kafka clients with which a commit was tested. A failure of that
-# commit's tests then comes from today's code, and not from a newer client.
-use_clients_of() { # COMMIT GO.WORK
-  local client version
-  while read -r client version; do
-    go work edit -replace "$client=$client@$version" "$2"
-  done < <(git show "$1:clienttests/go.mod" | awk '$1 ~ /^github.com\/(twmb\/franz-go|IBM\/sarama|segmentio\/kafka-go)$/ { print $1, $2 }')
 }

@@ -119,10 +119,6 @@ check_setup_with_client() { # ADAPTER MODULE PACKAGE TEST
   echo "package billing; import _ \"$3\"" > client.go
   require_like "clients/$1" "$2"
   quietly go mod tidy
-  # With the versions of the other test module, the broker is not compiled again.
-  require_like clients/kgotest golang.org/x/sync
-  require_like clients/kgotest golang.org/x/text
-  quietly go get .
   quietly go mod vendor
   git add --all
   before=$(go list -m -mod=mod "$2")

@@ -2,16 +2,12 @@
 // person wants to see of it: one line a package, the output of what failed,
 // every skip by name with its reason, and the ten slowest tests.
 //
-//	go test -json ./... | testreport [-counts FILE] [-allow RE] [-differences FILE] [-junit DIR]
+//	go test -json ./... | testreport [-counts FILE] [-allow RE]
 //
 // It ends with exit status 1 if a test or a build failed, if a test was
 // skipped (the machine it runs on is to have every toolchain), or if nothing
 // ran. A skip whose reason matches -allow is no failure, and is only counted under
-// that reason. -counts appends a line "PASSED FAILED" to a file. -junit adds the
-// JUnit reports in a directory, such as pytest's, after the input has ended.
-//
-// The tests in -differences must fail. tools/upgrade/differences.txt describes
-// that file.
+// that reason. -counts appends a line "PASSED FAILED" to a file.
 package main
 
 import (
@@ -48,9 +44,6 @@ type report struct {
 	inside  map[string]int      // failed tests of a package
 	started map[string]int      // tests of a package that ended
 	ended   []event             // the last event of each test and subtest
-
-	differences map[string]string // the reasons of the tests that must fail, until their end
-	differed    []string          // those that have failed
 }
 
 func newReport(w io.Writer) *report {
@@ -60,25 +53,12 @@ func newReport(w io.Writer) *report {
 func main() {
 	counts := flag.String("counts", "", "append the numbers passed and failed to this file")
 	allow := flag.String("allow", "", "reasons for which a test may skip, as a regular expression")
-	differences := flag.String("differences", "", "a file that lists the tests that must fail")
-	junit := flag.String("junit", "", "a directory of JUnit reports to add after the input")
 	flag.Parse()
 	r := newReport(os.Stdout)
 	if *allow != "" {
 		r.allow = regexp.MustCompile(*allow)
 	}
-	if *differences != "" {
-		text, err := os.ReadFile(*differences)
-		exitOn(err)
-		if r.differences, err = parseDifferences(string(text)); err != nil {
-			exitOn(fmt.Errorf("%s: %w", *differences, err))
-		}
-	}
 	exitOn(r.read(os.Stdin))
-	if *junit != "" {
-		exitOn(r.readJUnit(os.DirFS(*junit)))
-	}
-	r.endDifferences()
 	r.printSlowest()
 	fmt.Printf("%d passed, %d failed, %d skipped\n", r.passed, r.failed, r.skipped)
 	if *counts != "" {
@@ -150,9 +130,6 @@ func (r *report) add(ev event) {
 func (r *report) endTest(ev event, key string) {
 	r.started[ev.Package]++
 	r.ended = append(r.ended, ev)
-	if r.endListed(ev, key) {
-		return
-	}
 	switch ev.Action {
 	case "pass":
 		r.passed++
@@ -205,13 +182,6 @@ func (r *report) endPackage(ev event, key string) {
 		return
 	case ev.FailedBuild != "":
 		return
-	case ev.Action == "fail" && r.differedIn(ev.Package):
-		// A test binary prints this line after its last test. Without it, a listed test that panics
-		// would hide the tests that never started.
-		if !slices.Contains(r.output[key], "FAIL\n") {
-			r.failed++
-			fmt.Fprintf(r.w, "FAIL %s ended before its last test\n%s", ev.Package, indent(r.output[key]))
-		}
 	case ev.Action == "fail" && r.inside[ev.Package] == 0:
 		// Outside of any test: a panic, a time limit, TestMain.
 		r.failed++
