@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,13 +21,20 @@ import (
 // and the records as it printed them. The script "record" adds a folder.
 const releasesDir = "testdata/releases"
 
+const firstWithRegistry = "1c0acf7a"
+
+var releaseHeading = regexp.MustCompile(`(?m)^## .* \(([0-9a-f]{8}), `)
+
 // releases returns the released commits that have a schema registry, oldest first.
 func releases(t *testing.T) []string {
-	script, err := os.ReadFile("../.ci/run")
+	changelog, err := os.ReadFile("../CHANGELOG.md")
 	require.NoError(t, err)
-	list := regexp.MustCompile(`(?m)^released=\(fed8c1c 416a645 (.+?)\)`).FindSubmatch(script)
-	require.NotNil(t, list)
-	return strings.Fields(string(list[1]))
+	var commits []string
+	for _, heading := range slices.Backward(releaseHeading.FindAllStringSubmatch(string(changelog), -1)) {
+		commits = append(commits, heading[1])
+	}
+	require.Contains(t, commits, firstWithRegistry)
+	return commits[slices.Index(commits, firstWithRegistry):]
 }
 
 func openRelease(t *testing.T, commit string) (*fk.Cluster, *schemaregistry.Registry) {

@@ -25,9 +25,11 @@ var (
 	notForUsers = regexp.MustCompile(`/(internal|cmd|tools|clienttests|conformance|examples)(/|$)`)
 	// instantiation matches a function with type arguments in the compiler's assembly listing.
 	instantiation = regexp.MustCompile(`(?m)^(\S+\[.*) STEXT `)
-	// ourGenerics matches an instantiation of our generics, of those with our types, or of the large
-	// ones that we use.
-	ourGenerics = regexp.MustCompile(regexp.QuoteMeta(module) + `|btree\.`)
+	// nonStandard matches an instantiation of the generics of any module, or with the types of one.
+	// Only their import paths have a dot before a slash.
+	nonStandard = regexp.MustCompile(`\w\.[a-z]+/`)
+	// ofClient matches an instantiation for franz-go's client, which the users of its adapter import anyway.
+	ofClient = regexp.MustCompile(`franz-go/pkg/kgo\.`)
 )
 
 // The compiler instantiates the methods of every generic type that an imported name reaches, through
@@ -65,7 +67,7 @@ func goCommand(t *testing.T, args ...string) string {
 }
 
 // instantiationsOfImporter compiles a package that uses every exported name of the given packages,
-// and returns the instantiations of ourGenerics in it.
+// and returns the instantiations that our code or our libraries cause in it.
 func instantiationsOfImporter(t *testing.T, paths []string) (found []string) {
 	importcfg := goCommand(t, append([]string{"list", "-export", "-deps", "-f", "{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}"}, paths...)...)
 	exports := map[string]string{}
@@ -86,8 +88,10 @@ func instantiationsOfImporter(t *testing.T, paths []string) (found []string) {
 	require.NoError(t, os.WriteFile(cfg, []byte(importcfg), 0o666))
 	listing := goCommand(t, "tool", "compile", "-S", "-p", "user", "-importcfg", cfg, "-o", filepath.Join(dir, "user.o"), src)
 	for _, m := range instantiation.FindAllStringSubmatch(listing, -1) {
-		if ourGenerics.MatchString(m[1]) && !strings.HasPrefix(m[1], "type:") {
-			found = append(found, fmt.Sprintf("%.200s", m[1]))
+		name := m[1]
+		isCausedByUs := strings.Contains(name, module) || nonStandard.MatchString(name) && !ofClient.MatchString(name)
+		if isCausedByUs && !strings.HasPrefix(name, "type:") {
+			found = append(found, fmt.Sprintf("%.200s", name))
 		}
 	}
 	return found
