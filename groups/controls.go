@@ -8,7 +8,6 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
@@ -140,12 +139,3 @@ func (s *Shard) EndExpectation(now time.Time, group string) Effects {
 	s.controls.EndExpectation(group)
 	return s.endStep()
 }
-
-// Steering holds a test's controls that are not in the log: held steps and unmet expectations.
-type Steering struct{ saved groupcontrol.Store }
-
-// Steering returns the active controls, for the next shard when the coordinator moves.
-func (s *Shard) Steering() Steering { return Steering{s.controls.Save()} }
-
-// Resteer restores the controls of the previous shard. Call it before Loaded.
-func (s *Shard) Resteer(from Steering) { s.controls.Restore(from.saved) }

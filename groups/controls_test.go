@@ -39,16 +39,6 @@ func TestTouchAll(t *testing.T) {
 	require.Equal(t, rest, expiredBy(s, now.Add(45*time.Second)))
 }
 
-func TestResteerRestoresControls(t *testing.T) {
-	t.Parallel()
-	s, next := NewShard(DefaultConfig(), Deps{}), NewShard(DefaultConfig(), Deps{})
-	s.Hold("a", StepAssign)
-	s.ExpectMembers(grouptest.Start, "b", 2, time.Minute)
-	require.NotEqual(t, s.Steering(), next.Steering())
-	next.Resteer(s.Steering())
-	require.Equal(t, s.Steering(), next.Steering())
-}
-
 // A rejected classic join deletes an empty consumer group without a record, and leaves its offsets.
 // The controls must report that such a group has no members.
 func TestControlsFailForGroupWithOnlyOffsets(t *testing.T) {
@@ -77,7 +67,7 @@ func TestControlsFailForGroupWithOnlyOffsets(t *testing.T) {
 	}
 }
 
-// The shards of a cluster share one store, so a move saves and restores nothing.
+// The shards of a cluster share one store, so the controls outlive a move.
 func TestNextShardReadsTheSharedControls(t *testing.T) {
 	t.Parallel()
 	cfg, store := DefaultConfig(), new(groupcontrol.Store)

@@ -104,9 +104,7 @@ func (w *script) restart() error {
 // replay replaces the shard with one that has replayed the log and is still loading.
 func (w *script) replay() {
 	w.effects(w.shard.Unload(w.now))
-	controls := w.shard.Steering()
-	w.shard = w.newShard()
-	w.shard.Resteer(controls)
+	w.shard = w.newShard(&w.controls)
 	for i, r := range w.log {
 		if r.marker {
 			w.shard.ReplayMarker(int64(i), r.producer, r.commit)

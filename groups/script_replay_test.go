@@ -54,7 +54,7 @@ func (w *script) requireReplayEqual(end int, except []string) {
 // replayCompacted returns a new shard that has replayed the log, compacted up to end. The shard is
 // still loading.
 func (w *script) replayCompacted(end int) *Shard {
-	s, removed := w.newShard(), removedByCompaction(w.log, end)
+	s, removed := w.newShard(nil), removedByCompaction(w.log, end)
 	for i, r := range w.log {
 		switch {
 		case removed[i]:

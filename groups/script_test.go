@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
+	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 )
 
 // TestScripts runs the scripts in testdata. The expected output of a command is its trace: records,
@@ -137,6 +138,7 @@ type script struct {
 	// batchMax is the size of the largest batch that the log accepts.
 	batchMax        int
 	shard           *Shard
+	controls        groupcontrol.Store
 	now             time.Time
 	start           time.Time
 	meta            *grouptest.Metadata
@@ -181,13 +183,16 @@ func newScript() *script {
 		clients:  map[string]*scriptClient{},
 	}
 	w.start = w.now
-	w.shard = w.newShard()
+	w.shard = w.newShard(&w.controls)
 	w.shard.Loaded(w.now)
 	return w
 }
 
-func (w *script) newShard() *Shard {
-	return NewShard(w.cfg, Deps{Rand: rand.New(rand.NewPCG(1, uint64(len(w.log)))), Metadata: w.meta, MaxBatchBytes: func() int { return w.batchMax }})
+func (w *script) newShard(controls *groupcontrol.Store) *Shard {
+	return NewShard(w.cfg, Deps{
+		Rand: rand.New(rand.NewPCG(1, uint64(len(w.log)))), Metadata: w.meta,
+		MaxBatchBytes: func() int { return w.batchMax }, Controls: controls,
+	})
 }
 
 // trace returns the output of the current command.

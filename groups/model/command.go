@@ -19,10 +19,6 @@ type Client struct {
 	Principal string
 	// Connection identifies the client's connection, or is 0 if unknown.
 	Connection uint64
-	// ShortTimers has no effect.
-	//
-	// Deprecated: A shorter wait for such clients changed their callbacks.
-	ShortTimers bool
 	// Latency is how long a response takes to reach the client, if that is known.
 	Latency time.Duration
 }

@@ -69,8 +69,4 @@ type ProtocolConfig struct {
 	// HeartbeatIntervalSet means that the user set the interval, so that Config.Prompt does not
 	// shorten it.
 	HeartbeatIntervalSet bool
-	// AssignmentIntervalSet and InitialDelaySet have no effect.
-	//
-	// Deprecated: Config.Prompt shortens neither wait.
-	AssignmentIntervalSet, InitialDelaySet bool
 }

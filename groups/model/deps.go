@@ -2,7 +2,6 @@ package model
 
 import (
 	"math/rand/v2"
-	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
@@ -38,11 +37,7 @@ type Deps struct {
 	MaxBatchBytes func() int
 	// MayDescribe reports whether a principal may DESCRIBE a topic. Nil allows all.
 	MayDescribe func(principal, topic string) bool
-	// Controls lets the shards of fakekafka's broker share a test's controls. Other drivers leave it
-	// nil, and move the controls with Shard.Steering and Shard.Resteer.
+	// Controls holds a test's controls. Shards that share it keep them when a coordinator moves. Nil
+	// gives the shard a store of its own.
 	Controls *groupcontrol.Store
-	// ClientTime is not called.
-	//
-	// Deprecated: No shortcut depends on a measured heartbeat interval.
-	ClientTime func() time.Time
 }

@@ -41,7 +41,7 @@ func TestProtocolsKnowNoClientsOrShortcuts(t *testing.T) {
 			ast.Inspect(f, func(n ast.Node) bool {
 				switch sel, _ := n.(*ast.SelectorExpr); {
 				case sel == nil:
-				case sel.Sel.Name == "Prompt", sel.Sel.Name == "Software", sel.Sel.Name == "ShortTimers":
+				case sel.Sel.Name == "Prompt", sel.Sel.Name == "Software":
 					t.Errorf("%s reads %s, which belongs to package shortcut", s.fset.Position(n.Pos()), sel.Sel.Name)
 				case switches[sel.Sel.Name] && filepath.Base(file) != "shortcuts.go":
 					t.Errorf("%s reads the switch %s outside shortcuts.go", s.fset.Position(n.Pos()), sel.Sel.Name)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
-	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 )
 
@@ -47,27 +46,6 @@ func (e *Enforcer) AlignsSessions(group string) bool {
 
 // HasExactCommitEpochs is groupcontrol.HasExactCommitEpochs.
 func (e *Enforcer) HasExactCommitEpochs() bool { return groupcontrol.HasExactCommitEpochs(e.store) }
-
-// Save returns a copy of the holds and of the expectations that still wait.
-func (e *Enforcer) Save() (saved groupcontrol.Store) {
-	copyControls(&saved, e.store)
-	return saved
-}
-
-// Restore adds the controls that another shard has saved.
-func (e *Enforcer) Restore(saved groupcontrol.Store) { copyControls(e.store, &saved) }
-
-func copyControls(to, from *groupcontrol.Store) {
-	for _, group := range groupcontrol.Groups(from) {
-		c := groupcontrol.Of(from, group)
-		for _, step := range c.Holds {
-			hold(to, group, model.Step(step))
-		}
-		if c.Expect.Waits() {
-			setExpectation(to, group, c.Expect)
-		}
-	}
-}
 
 // WriteFailed returns the error of a control whose records the log has rejected. It returns nil if
 // err is nil.

@@ -13,9 +13,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 )
 
-func TestSaveAndRestore(t *testing.T) {
+func TestEnforcersShareAStore(t *testing.T) {
 	t.Parallel()
-	g := control.NewEnforcer(&effects.Context{Phase: effects.Active}, directory.New(), nil)
+	var store groupcontrol.Store
+	g := control.NewEnforcer(&effects.Context{Phase: effects.Active}, directory.New(), &store)
 	for _, group := range []string{"b", "a", "c"} {
 		g.Hold(group, model.StepJoinBarrier)
 		g.Hold(group, model.StepAssign)
@@ -31,11 +32,9 @@ func TestSaveAndRestore(t *testing.T) {
 			c.Holds, c.Expect = holds, groupcontrol.Expectation{N: 2, Limit: time.Minute}
 		})
 	}
-	require.Equal(t, want, g.Save())
+	require.Equal(t, want, store)
 
-	next := control.NewEnforcer(&effects.Context{}, directory.New(), nil)
-	next.Restore(g.Save())
-	require.Equal(t, want, next.Save())
+	next := control.NewEnforcer(&effects.Context{}, directory.New(), &store)
 	for group, want := range map[string]bool{"a": true, "b": true, "c": false} {
 		expecting, started := next.Expecting(group)
 		require.Equal(t, want, expecting, group)

@@ -18,17 +18,13 @@ type startedExpectation struct {
 	timer  effects.Timer
 }
 
-func setExpectation(store *groupcontrol.Store, group string, to groupcontrol.Expectation) {
-	groupcontrol.Update(store, group, func(c *groupcontrol.Controls) { c.Expect = to })
-}
-
 // replaceExpectation stops the timer of a group's expectation, and stores another.
 func (e *Enforcer) replaceExpectation(group string, with groupcontrol.Expectation) {
 	if s := e.started[group]; s != nil {
 		e.ctx.Stop(&s.timer)
 		delete(e.started, group)
 	}
-	setExpectation(e.store, group, with)
+	groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) { c.Expect = with })
 }
 
 // Expect replaces a group's expectation. An n of 0 only cancels it.

@@ -17,14 +17,12 @@ func isHeld(store *groupcontrol.Store, group string, step model.Step) bool {
 	return slices.Contains(groupcontrol.Of(store, group).Holds, string(step))
 }
 
-func hold(store *groupcontrol.Store, group string, step model.Step) {
-	if !isHeld(store, group, step) {
-		groupcontrol.Update(store, group, func(c *groupcontrol.Controls) { c.Holds = append(c.Holds, string(step)) })
+// Hold blocks a group at a step from now on.
+func (e *Enforcer) Hold(group string, step model.Step) {
+	if !isHeld(e.store, group, step) {
+		groupcontrol.Update(e.store, group, func(c *groupcontrol.Controls) { c.Holds = append(c.Holds, string(step)) })
 	}
 }
-
-// Hold blocks a group at a step from now on.
-func (e *Enforcer) Hold(group string, step model.Step) { hold(e.store, group, step) }
 
 // Release ends a hold. The group resumes unless another hold of the step remains.
 func (e *Enforcer) Release(group string, step model.Step) {
