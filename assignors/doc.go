@@ -1,5 +1,7 @@
 // Package assignors computes the same partition assignments as Apache Kafka 4.3.1.
 //
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
 // [Predict] returns the assignment that a group will get, and [Explain] gives the reasons:
 //
 //	group := assignors.NewGroup(map[string]int32{"orders": 3}, "c1", "c2")

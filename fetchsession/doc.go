@@ -2,8 +2,9 @@
 // (KIP-516), as in Apache Kafka 4.3.1. The broker caches a client's partition list, so that
 // requests and responses contain only changes.
 //
-// This package is for building brokers. Tests that need a broker use package
-// [github.com/fakekafka/fakekafka/fakekafka] instead.
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
+// To test code that uses Kafka, use package [github.com/fakekafka/fakekafka/fakekafka].
 //
 // A [Session] holds one client's partitions, called members, in response order. A broker's session
 // cache consists of eight [Shard] values. [ShardForTurn] selects the shard for a new session, and

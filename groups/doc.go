@@ -2,8 +2,9 @@
 // classic groups, consumer groups (KIP-848), share groups (KIP-932), streams groups (KIP-1071)
 // and committed offsets.
 //
-// The package is for building brokers. A test uses package fakekafka, and needs only [Event] and
-// [State] from here.
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
+// A test uses package fakekafka, and needs only [Event] and [State] from here.
 //
 // A [Shard] holds the groups of one partition of __consumer_offsets:
 //

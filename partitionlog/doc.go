@@ -1,8 +1,9 @@
 // Package partitionlog implements the log of one partition as in Apache Kafka 4.3.1: segments of
 // record batches, producer state, aborted transactions, leader epochs, retention and compaction.
 //
-// The package is for building brokers. To test code that uses Kafka, use package
-// [github.com/fakekafka/fakekafka/fakekafka] instead.
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
+// To test code that uses Kafka, use package [github.com/fakekafka/fakekafka/fakekafka].
 //
 // # Invariants
 //

@@ -1,5 +1,7 @@
 // Package sharepartition implements record acquisition for share groups (KIP-932).
 //
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
 // A [Partition] is the state of one share group on one topic partition. It keeps a window of
 // offsets that begins at the start offset. Each offset in the window moves through these states:
 //

@@ -1,8 +1,9 @@
 // Package transactions implements Kafka's transaction coordinator as a replayable state machine
 // (KIP-98, KIP-360, KIP-890).
 //
-// This package is for building brokers. Tests that need a broker use package
-// [github.com/fakekafka/fakekafka/fakekafka] instead.
+// This API is not stable, apart from the names that the docs or package fakekafka expose.
+//
+// To test code that uses Kafka, use package [github.com/fakekafka/fakekafka/fakekafka].
 //
 // A [Shard] holds the transactional IDs of one partition of __transaction_state. A request
 // returns a result and effects: records for the log, and markers for the partitions of a
