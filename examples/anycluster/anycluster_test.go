@@ -80,7 +80,8 @@ func runInBackground(t *testing.T, k *fakekafka.Cluster, name string) (stop func
 	ctx, cancel := context.WithCancel(t.Context())
 	var worker sync.WaitGroup
 	worker.Go(func() {
-		if err := quickstart.WorkWith(ctx, kgotest.Opts(k, name)...); err != nil {
+		noEnv := func(string) string { return "" }
+		if err := quickstart.Run(ctx, noEnv, kgotest.Opts(k, name)...); err != nil {
 			t.Error(err)
 		}
 	})
