@@ -246,13 +246,11 @@ func (h *helperTB) Helper() {
 	h.names[name[strings.LastIndex(name, "*")+1:]] = true
 }
 
-func TestRulesWithoutActionAndUnknownAPIs(t *testing.T) {
+func TestRulesWithoutAction(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb)
 	k.On(fakekafka.Produce).Topic("orders").Times(2)
 	require.Regexp(t, `^fakekafka: On\(Produce\).Topic\("orders"\).Times\(2\) has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at end_test.go:\d+$`, tb.End())
-	_, err := fakekafka.New(fakekafka.Ignore("ShareFecth"))
-	require.ErrorContains(t, err, `Ignore("ShareFecth"): Kafka has no API of this name`)
 }
 
 func TestHoldFailureNamesBlockedGroup(t *testing.T) {

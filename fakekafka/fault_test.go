@@ -246,10 +246,8 @@ func TestForcedAllowsAnyErrorCode(t *testing.T) {
 
 func TestUnservedRequestsDoNotFailTheTest(t *testing.T) {
 	req := &kmsg.ReadShareGroupStateRequest{Topics: []kmsg.ReadShareGroupStateRequestTopic{{Partitions: make([]kmsg.ReadShareGroupStateRequestTopicPartition, 1)}}}
-	for _, k := range []*fakekafka.Cluster{fakekafka.Start(t), fakekafka.Start(t, fakekafka.Ignore("ReadShareGroupState"))} {
-		resp := dialRaw(t, k, "old").Do(req).(*kmsg.ReadShareGroupStateResponse)
-		require.EqualValues(t, fakekafka.UnsupportedVersion, resp.Topics[0].Partitions[0].ErrorCode)
-	}
+	resp := dialRaw(t, fakekafka.Start(t), "old").Do(req).(*kmsg.ReadShareGroupStateResponse)
+	require.EqualValues(t, fakekafka.UnsupportedVersion, resp.Topics[0].Partitions[0].ErrorCode)
 }
 
 func TestRequestLogAndDropConnections(t *testing.T) {

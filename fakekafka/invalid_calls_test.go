@@ -78,8 +78,6 @@ func TestOptionsOutOfRange(t *testing.T) {
 	for want, opt := range map[string]fakekafka.Option{
 		"the time must be from 1970":                  fakekafka.ManualClock(time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)),
 		"the time must be from 1970 to 2200":          fakekafka.ManualClock(time.Date(1960, 1, 1, 0, 0, 0, 0, time.UTC)),
-		"Kafka has no API of this name":               fakekafka.Ignore("Nonsense"),
-		`Ignore("Fetch"): it is served here`:          fakekafka.Ignore("Fetch"),
 		`did you mean cleanup.policy?`:                fakekafka.Topic("t", 1, fakekafka.With("cleanup.polcy", "compact")),
 		`Advertise("host:port"): give a host name or`: fakekafka.Advertise("host:port"),
 	} {

@@ -43,28 +43,6 @@ type noTest struct{}
 
 func (noTest) Helper() {}
 
-// Ignore accepts the names of the APIs that are not served, such as "ReadShareGroupState", and those
-// of the share and streams group APIs. Any other name is an error.
-//
-// Deprecated: Ignore has no effect, so remove the option. A request of an API that is not served
-// gets an error response and does not fail the test.
-func Ignore(apis ...string) Option {
-	return core.Option(func(o *core.Options) error {
-		for _, a := range apis {
-			key, known := wire.KeyNamed(a)
-			if !known {
-				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; use the name of a constant, such as %q",
-					a, ReadShareGroupState)
-			}
-			addedLater := strings.Contains(a, "Share") || strings.Contains(a, "Streams")
-			if broker.Served(key) && !addedLater {
-				return fmt.Errorf("Ignore(%q): it is served here, so there is nothing to ignore", a)
-			}
-		}
-		return nil
-	})
-}
-
 func knownAPI(name string) bool {
 	_, known := wire.KeyNamed(name)
 	return known

@@ -20,7 +20,6 @@ func (customAssignor) Name() string { return "custom" }
 // docs/real-cluster.md lists these options.
 var supportedOptions = map[string]fk.Option{
 	"Brokers":         fk.Brokers(1),
-	"Ignore":          fk.Ignore("ReadShareGroupState"), //lint:ignore SA1019 released tests pass it
 	"KafkaTimings":    fk.KafkaTimings(),
 	"Logger":          fk.Logger(slog.New(slog.DiscardHandler)),
 	"MaxMemory":       fk.MaxMemory(1 << 20),

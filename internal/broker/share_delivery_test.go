@@ -244,14 +244,6 @@ func TestSetCommittedMovesTheStartOffset(t *testing.T) {
 	fx.g.RequireNothingSkipped(t)
 }
 
-// The first release did not serve these APIs, so tests may name them.
-func TestIgnoreAcceptsNewlyServedAPIs(t *testing.T) {
-	t.Parallel()
-	//lint:ignore SA1019 Released tests pass this option.
-	fx := startShare(t, fakekafka.Ignore("ShareFetch", "StreamsGroupHeartbeat", "AlterShareGroupOffsets"))
-	require.Equal(t, "0:0-2/1", fx.member("a", 1).fetch(0))
-}
-
 func TestStateTopicOutageDoesNotStopDeliveries(t *testing.T) {
 	t.Parallel()
 	fx := startShare(t, fakekafka.Brokers(2), fakekafka.Config("share.coordinator.state.topic.replication.factor", "1"))
