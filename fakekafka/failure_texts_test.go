@@ -26,9 +26,6 @@ import (
 //	go test ./fakekafka -run Failure -rewrite
 const failuresDir = "testdata/failures"
 
-// tools/upgrade/overlay changes this line, because a later release may reword its messages.
-const compareFailureTexts = true
-
 // omittedText matches a message's timeline, and the note that every timeout in a bubble has.
 var omittedText = regexp.MustCompile(`\ngroup (?s:.*)|\n    the wait ran in a synctest bubble.*`)
 
@@ -56,7 +53,7 @@ func newFailureFile(t *testing.T) *failureFile {
 	t.Parallel()
 	file := &failureFile{texts: map[string]string{}, order: map[string]int{}}
 	t.Cleanup(func() {
-		if compareFailureTexts && !t.Failed() && !t.Skipped() {
+		if !t.Failed() && !t.Skipped() {
 			file.compare(t)
 		}
 	})
@@ -125,7 +122,7 @@ func (f *failures) text(name, cause string, message func() string) string {
 
 	f.file.mu.Lock()
 	defer f.file.mu.Unlock()
-	if earlier, ok := f.file.texts[name]; ok && compareFailureTexts {
+	if earlier, ok := f.file.texts[name]; ok {
 		assert.Equal(f.t, earlier, text, "the messages that share entry %s differ", name)
 	}
 	f.count++

@@ -107,8 +107,7 @@ func Config(name, value string) Option {
 
 // AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
 func AutoCreateTopics(on bool) Option {
-	// Released tests look for "the option Config" in the reason of the skip.
-	return embeddedOnly("Config that AutoCreateTopics sets", Config("auto.create.topics.enable", fmt.Sprint(on)))
+	return embeddedOnly("AutoCreateTopics", Config("auto.create.topics.enable", fmt.Sprint(on)))
 }
 
 // ImmediateAutoCreate makes an auto-created topic exist in the Metadata response that creates it.

@@ -76,7 +76,7 @@ func TestSkipNamesTheOption(t *testing.T) {
 	t.Parallel()
 	for name, option := range embeddedOptions {
 		for _, opts := range [][]fk.Option{{option}, {fk.KafkaTimings(), option}} {
-			require.Regexp(t, `SKIP fakekafka: a real cluster does not support the option (Config that )?`+name+`\b`,
+			require.Regexp(t, `SKIP fakekafka: a real cluster does not support the option `+name+`\b`,
 				outcome(t, func(tb testing.TB) { start(tb, opts...) }))
 		}
 	}

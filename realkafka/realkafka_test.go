@@ -188,7 +188,7 @@ func TestExistingTopicsAreLeftAlone(t *testing.T) {
 func TestUnsupportedCallsSkip(t *testing.T) {
 	t.Parallel()
 	for name, call := range map[string]func(testing.TB){
-		"the option Config":           func(tb testing.TB) { start(tb, fk.AutoCreateTopics(false)) },
+		"the option AutoCreateTopics": func(tb testing.TB) { start(tb, fk.AutoCreateTopics(false)) },
 		"the option NoLeaks":          func(tb testing.TB) { start(tb, fk.NoLeaks()) },
 		"Brokers(999)":                func(tb testing.TB) { start(tb, fk.Brokers(999)) },
 		"Cluster.FastForward":         func(tb testing.TB) { _ = start(tb).FastForward(time.Second) },
