@@ -15,6 +15,7 @@ import (
 
 var (
 	relativeLinks = regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`)
+	pagePaths     = regexp.MustCompile(`\bdocs/(?:[a-z/-]+|README)\.md`)
 	headings      = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation   = regexp.MustCompile(`[^\w -]`)
 )
@@ -67,27 +68,25 @@ func TestRelativeLinksResolve(t *testing.T) {
 	}
 }
 
-// forwardingPages only name the new path of a page. A released version has a URL to each of them.
-var forwardingPages = []string{"options-reference.md"}
-
-// The messages and comments of released versions name these paths, so each has to lead to its subject.
-func TestReleasedPathsRemain(t *testing.T) {
-	released := []string{"README.md", "acls.md", "cli.md", "clients.md", "explore.md", "install.md", "java.md", "memory.md",
-		"migrating.md", "node.md", "options.md", "python.md", "real-cluster.md", "rebalances.md", "schema-registry.md",
-		"seeding.md", "shared-clusters.md", "testcontainers.md", "time.md", "web-page.md"}
-	for _, name := range released {
-		assert.FileExists(t, "../../docs/"+name)
+// Messages and comments name pages by their path from the repository's root.
+func TestSourcesNameExistingPages(t *testing.T) {
+	paths := 0
+	for _, name := range slices.Concat(repositoryFiles(t, ".go"), repositoryFiles(t, ".py")) {
+		source, err := os.ReadFile(name)
+		require.NoError(t, err)
+		for _, page := range pagePaths.FindAllString(string(source), -1) {
+			paths++
+			assert.FileExists(t, "../../"+page, name)
+		}
 	}
-	for _, name := range forwardingPages {
-		assert.Len(t, relativeLinks.FindAllString(readProse(t, "../../docs/"+name), -1), 1, name)
-	}
+	require.Greater(t, paths, 20)
 }
 
 func TestIndexListsEveryPage(t *testing.T) {
 	index := readProse(t, "../../docs/README.md")
 	for _, page := range manual(t) {
 		name := strings.TrimPrefix(filepath.ToSlash(page), "../../docs/")
-		if name != "README.md" && !slices.Contains(forwardingPages, name) && !strings.Contains(index, "]("+name+")") {
+		if name != "README.md" && !strings.Contains(index, "]("+name+")") {
 			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}
