@@ -199,7 +199,7 @@ func TestHTTPWaitOnARealClusterIsNotExtended(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, embedded *fk.Cluster) {
 		connect := func() (backend.Backend, error) { return otherBackend{core.Of(embedded).Backend}, nil }
-		k, err := fk.New(backend.NewOption(connect).(fk.Option))
+		k, err := fk.New(core.Set(func(o *core.Options) { o.Connect = connect }))
 		require.NoError(t, err)
 		ctx, cancel := context.WithTimeout(t.Context(), defaultLimit)
 		defer cancel()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
@@ -158,7 +157,7 @@ func fatalIfError(tb testing.TB, err error) {
 
 // isUnsupported reports whether a group has no state only because a real cluster does not describe its type.
 func (g *Group) isUnsupported() bool {
-	kind, _ := backend.UnsupportedGroup(g.k.core.Backend, g.id)
+	kind, _ := g.k.core.Backend.UnsupportedGroup(g.id)
 	return kind != ""
 }
 

@@ -15,13 +15,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 )
 
-// The realkafka module calls backend.NewOption, so that its releases do not depend on package core.
-func init() {
-	backend.NewOption = func(connect backend.Connector) any {
-		return Option(core.Set(func(o *core.Options) { o.Connect = connect }))
-	}
-}
-
 // embeddedOnly marks an option that a real cluster does not support, so that the skip can name it.
 func embeddedOnly(name string, option Option) Option {
 	return core.Option(func(o *core.Options) error {

@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/match"
 )
 
-// Deleted implements match.Historian. Kafka does not say what a deleted offset held, so the result
+// Deleted implements match.Source. Kafka does not say what a deleted offset held, so the result
 // includes deleted markers and aborted records.
 func (c *cluster) Deleted(topic string, from map[int32]int64, _ bool) (deleted map[int32][]match.Span, err error) {
 	err = c.withTopic(topic, 0, func(ctx context.Context, t topicMetadata) error {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // EnvBootstrap names the environment variable with the cluster's comma-separated addresses.
@@ -29,5 +30,5 @@ func FromEnv(opts ...kgo.Opt) fakekafka.Option {
 	if seeds := strings.Fields(strings.ReplaceAll(os.Getenv(EnvBootstrap), ",", " ")); len(seeds) > 0 {
 		connector = func() (backend.Backend, error) { return connect(seeds, opts) }
 	}
-	return backend.NewOption(connector).(fakekafka.Option)
+	return core.Set(func(o *core.Options) { o.Connect = connector })
 }

@@ -76,8 +76,22 @@ func (c *cluster) fetch(ctx context.Context, s span, isolation int8) (*kmsg.Fetc
 	return &resp.Topics[0].Partitions[0], nil
 }
 
-// Read finds aborted records by reading at both isolation levels.
-func (c *cluster) Read(topic string, partition int32, from int64) (records []match.Record, err error) {
+// Scan implements match.Source. It reads all records first, because a read may be retried.
+func (c *cluster) Scan(topic string, partition int32, from int64, yield func(*match.Record) bool) error {
+	records, err := c.read(topic, partition, from)
+	if err != nil {
+		return err
+	}
+	for i := range records {
+		if !yield(&records[i]) {
+			break
+		}
+	}
+	return nil
+}
+
+// read finds aborted records by reading at both isolation levels.
+func (c *cluster) read(topic string, partition int32, from int64) (records []match.Record, err error) {
 	err = c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
 		bounds, err := c.bounds(ctx, topic, partition)
 		if err != nil {

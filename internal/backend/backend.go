@@ -20,8 +20,7 @@ import (
 type TopicSpec = metadata.TopicSpec
 
 // Backend is a cluster that a test can seed and inspect. Methods without a comment behave like
-// those of Embedded. Released versions of realkafka implement it, so it cannot gain a method; add
-// an optional one, as CountRecords does.
+// those of Embedded.
 type Backend interface {
 	Addrs() []string
 	Now() time.Time
@@ -40,6 +39,9 @@ type Backend interface {
 	DeleteTopicNow(topic string) error
 	// DeleteTopics deletes the topics with a prefix; on a real cluster, only those it created.
 	DeleteTopics(prefix string) error
+	// VisibleTopics returns the topics that the handles have created on a real cluster, unless ACLs
+	// may hide them from a group. It returns nil for the embedded broker.
+	VisibleTopics() []string
 	GrowTopic(topic string, n int) error
 	SetTopicConfig(topic, key string, value *string) error
 	Partitions(topic string) (int32, error)
@@ -47,15 +49,20 @@ type Backend interface {
 	Leader(topic string, partition int32) (int32, error)
 
 	match.Source
-	// ProduceTo keeps the records' timestamps. Older releases of realkafka replace 0 with the current
-	// time.
+	// ProduceTo keeps the records' timestamps.
 	ProduceTo(topic string, partition int32, records []partitionlog.Record) (int64, error)
 	DeleteRecordsTo(topic string, partition int32, offset int64) error
 	LogEnds(topic string, partition int32) (start, end int64, ok bool)
 	LastStable(topic string, partition int32) (offset int64, ok bool)
 	OffsetAt(topic string, partition int32, at time.Time) (int64, error)
+	// CountRecords returns how many records a consumer receives from an offset to the log's end. It
+	// may stop counting once it has found more than limit.
+	CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64
 
 	GroupState(group string) (groups.State, bool)
+	// UnsupportedGroup reports whether GroupState does not find a group because of its type. If so, it
+	// returns that type, such as "share", and whether the group has members. Otherwise it returns "".
+	UnsupportedGroup(group string) (kind string, hasMembers bool)
 	// Unled reports whether the group has no coordinator, because its partition of __consumer_offsets
 	// has no leader. The group may then exist although GroupState does not find it.
 	Unled(group string) bool
@@ -64,47 +71,5 @@ type Backend interface {
 	SetCommitted(group, topic string, offsets map[int32]int64) error
 }
 
-// CountRecords returns how many records a consumer receives from an offset to the log's end. It may
-// stop counting once it has found more than limit. The first release of realkafka cannot count, so
-// its result is the number of offsets, or 0 if all of them hold transaction markers.
-func CountRecords(b Backend, topic string, partition int32, from, end int64, readCommitted bool, limit int64) int64 {
-	switch b := b.(type) {
-	case interface {
-		CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64
-	}:
-		return b.CountRecords(topic, partition, from, readCommitted, limit)
-	case interface {
-		OnlyMarkers(topic string, partition int32, from int64) bool
-	}:
-		if b.OnlyMarkers(topic, partition, from) {
-			return 0
-		}
-	}
-	return end - from
-}
-
-// UnsupportedGroup reports whether GroupState does not find a group because of its type. If so, it
-// returns that type, such as "share", and whether the group has members. Otherwise it returns "".
-// Older releases of realkafka cannot tell.
-func UnsupportedGroup(b Backend, id string) (kind string, hasMembers bool) {
-	if b, ok := b.(interface{ UnsupportedGroup(string) (string, bool) }); ok {
-		return b.UnsupportedGroup(id)
-	}
-	return "", false
-}
-
-// VisibleTopics returns the topics that the handles have created on a real cluster, unless ACLs may
-// hide them from a group. It returns nil for the embedded broker and for older releases of realkafka.
-func VisibleTopics(b Backend) []string {
-	if b, ok := b.(interface{ VisibleTopics() []string }); ok {
-		return b.VisibleTopics()
-	}
-	return nil
-}
-
 // Connector connects to a real cluster.
 type Connector func() (Backend, error)
-
-// NewOption returns the fakekafka.Option that selects a real cluster, or, for nil, the embedded
-// broker. Package fakekafka sets it, which keeps this package out of the public API.
-var NewOption func(Connector) any

@@ -16,6 +16,12 @@ type Embedded struct{ *broker.Cluster }
 // Err returns nil, because reading memory cannot fail.
 func (Embedded) Err() error { return nil }
 
+// UnsupportedGroup returns "", because GroupState describes every type of group.
+func (Embedded) UnsupportedGroup(string) (kind string, hasMembers bool) { return "", false }
+
+// VisibleTopics returns nil, because checks read the embedded broker's metadata.
+func (Embedded) VisibleTopics() []string { return nil }
+
 // DeleteTopics implements Backend.
 func (e Embedded) DeleteTopics(prefix string) (err error) {
 	for _, topic := range e.Meta.Load().TopicNames() {
@@ -46,7 +52,7 @@ func (e Embedded) Extent(topic string) (match.Extent, error) {
 	return extent, err
 }
 
-// Deleted implements match.Historian.
+// Deleted implements match.Source.
 func (e Embedded) Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]match.Span, error) {
 	t := e.Meta.Load().Topic(topic)
 	if t == nil {
@@ -61,17 +67,7 @@ func (e Embedded) Deleted(topic string, from map[int32]int64, readCommitted bool
 	return deleted, nil
 }
 
-// Read implements match.Source.
-func (e Embedded) Read(topic string, partition int32, from int64) ([]match.Record, error) {
-	records, hidden, err := e.Meta.ReadLog(topic, partition, from)
-	out := make([]match.Record, len(records))
-	for i, r := range records {
-		out[i] = matchRecord(&r, partition, hidden(r))
-	}
-	return out, err
-}
-
-// Scan implements match.Scanner.
+// Scan implements match.Source.
 func (e Embedded) Scan(topic string, partition int32, from int64, yield func(*match.Record) bool) error {
 	return e.scan(topic, partition, from, metadata.ToLogEnd, yield)
 }

@@ -89,18 +89,9 @@ func (s *Search) deletionText(at position, content string) string {
 }
 
 func (s *Search) deleted(from map[int32]int64) (map[int32][]Span, error) {
-	if h, ok := s.topic.Source.(Historian); ok {
-		deleted, err := h.Deleted(s.topic.Name, from, s.topic.ReadCommitted)
-		if err != nil {
-			return nil, fmt.Errorf("it is unknown whether records have been deleted: %w", err)
-		}
-		return deleted, nil
-	}
-	deleted := map[int32][]Span{}
-	for i, offsets := range s.extent.Partitions {
-		if p := int32(i); offsets.Start > from[p] {
-			deleted[p] = []Span{{from[p], offsets.Start}}
-		}
+	deleted, err := s.topic.Source.Deleted(s.topic.Name, from, s.topic.ReadCommitted)
+	if err != nil {
+		return nil, fmt.Errorf("it is unknown whether records have been deleted: %w", err)
 	}
 	return deleted, nil
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// compacted is a Historian with one partition. It counts the offsets that it has examined.
+// compacted is a Source with one partition. It counts the offsets that it has examined.
 type compacted struct {
 	partitions
 	gap      int64 // the offset that has been deleted, or -1

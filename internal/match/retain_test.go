@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// partitions is a Source and a Scanner that counts the records that it has handed out.
+// partitions is a Source that counts the records that it has handed out.
 type partitions struct {
 	records [][]Record
 	scanned int
@@ -28,9 +28,7 @@ func (s *partitions) Extent(string) (e Extent, _ error) {
 	return e, nil
 }
 
-func (s *partitions) Read(string, int32, int64) ([]Record, error) {
-	return nil, errors.New("a Scanner is not read at once")
-}
+func (*partitions) Deleted(string, map[int32]int64, bool) (map[int32][]Span, error) { return nil, nil }
 
 func (s *partitions) Scan(_ string, p int32, from int64, yield func(*Record) bool) error {
 	for _, r := range s.records[p][from:] {

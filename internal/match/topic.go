@@ -13,16 +13,13 @@ import (
 type Source interface {
 	// Extent returns the current size of a topic.
 	Extent(topic string) (Extent, error)
-	// Read returns a partition's records from an offset on, without transaction markers.
-	Read(topic string, partition int32, from int64) ([]Record, error)
-}
-
-// Scanner is a Source that can read without holding all records at once. It is optional, because
-// released versions of realkafka lack it.
-type Scanner interface {
-	// Scan calls yield for each record that Read would return, until yield returns false. yield may
-	// keep the record.
+	// Scan calls yield for a partition's records from an offset on, without transaction markers, until
+	// yield returns false. yield may keep the record.
 	Scan(topic string, partition int32, from int64, yield func(*Record) bool) error
+	// Deleted returns, by partition and in order, the offsets of deleted and compacted records. It
+	// begins at each partition's offset in from, which is 0 if it has none. It omits the offsets that
+	// are known to have held transaction markers, and with readCommitted those of aborted records.
+	Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]Span, error)
 }
 
 // Extent identifies a topic and says how far it can be read.
@@ -60,17 +57,10 @@ func (t Topic) visible(r *Record) bool { return !t.ReadCommitted || r.Hidden == 
 
 // scan calls yield for a partition's records, visible or not, until yield returns false.
 func (t Topic) scan(partition int32, from int64, yield func(*Record) bool) error {
-	visit := func(r *Record) bool {
+	return t.Source.Scan(t.Name, partition, from, func(r *Record) bool {
 		t.present(r)
 		return yield(r)
-	}
-	if s, ok := t.Source.(Scanner); ok {
-		return s.Scan(t.Name, partition, from, visit)
-	}
-	records, err := t.Source.Read(t.Name, partition, from)
-	for i := 0; err == nil && i < len(records) && visit(&records[i]); i++ {
-	}
-	return err
+	})
 }
 
 // Records returns all visible records, partition by partition.

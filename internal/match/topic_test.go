@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// growingTopic is a Source that calls afterRead once, when it has returned the records of partition 0.
+// growingTopic is a Source that calls afterRead once, when it has read the records of partition 0.
 type growingTopic struct {
 	partitions [2][]string
 	afterRead  func()
@@ -19,15 +19,22 @@ func (s *growingTopic) Extent(string) (e Extent, _ error) {
 	return e, nil
 }
 
-func (s *growingTopic) Read(_ string, partition int32, from int64) (records []Record, _ error) {
-	for i, value := range s.partitions[partition][from:] {
-		records = append(records, Record{Value: []byte(value), Partition: partition, Offset: from + int64(i)})
-	}
+func (s *growingTopic) Scan(_ string, partition int32, from int64, yield func(*Record) bool) error {
+	values := s.partitions[partition][from:]
 	if grow := s.afterRead; partition == 0 && grow != nil {
 		s.afterRead = nil
 		grow()
 	}
-	return records, nil
+	for i, value := range values {
+		if !yield(&Record{Value: []byte(value), Partition: partition, Offset: from + int64(i)}) {
+			break
+		}
+	}
+	return nil
+}
+
+func (*growingTopic) Deleted(string, map[int32]int64, bool) (map[int32][]Span, error) {
+	return nil, nil
 }
 
 type unlimitedMemory struct{}

@@ -12,15 +12,6 @@ import (
 // Span is the range of offsets from From up to, but not including, To.
 type Span struct{ From, To int64 }
 
-// Historian is a Source that knows which records are gone. It is optional, because released versions
-// of realkafka lack it. Without it, all offsets below the log start count as deleted records.
-type Historian interface {
-	// Deleted returns, by partition and in order, the offsets of deleted and compacted records. It
-	// begins at each partition's offset in from, which is 0 if it has none. It omits the offsets that
-	// are known to have held transaction markers, and with readCommitted those of aborted records.
-	Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]Span, error)
-}
-
 // Unchecked returns the "cannot check" line of a search whose last Step has passed, or "".
 func (s *Search) Unchecked() string {
 	t, e := s.topic, s.expectation

@@ -12,7 +12,7 @@ import (
 )
 
 // A variable that another package's init function sets is a call upward that the layers cannot show.
-// Use internal/core instead. The one exception serves released versions of the realkafka module.
+// Use internal/core instead.
 func TestInitSetsNoVariableOfAnotherPackage(t *testing.T) {
 	var set []string
 	for dir, files := range read(t, filepath.Join("..", "..")).files {
@@ -31,7 +31,7 @@ func TestInitSetsNoVariableOfAnotherPackage(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, []string{"fakekafka: backend.NewOption"}, set)
+	require.Empty(t, set)
 }
 
 func isImported(f *ast.File, name ast.Expr) bool {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
@@ -173,7 +172,7 @@ func (g group) measure(p *Partition, mayReadAborted func(ledger.TopicPartition) 
 func (g group) count(p *Partition, start, end, limit int64) {
 	p.End, p.Lag = end, p.unfinished
 	if from := max(p.position.Done, start); from < end {
-		p.Lag += backend.CountRecords(g.b, p.Topic, p.Partition, from, end, p.position.ReadCommitted, limit)
+		p.Lag += g.b.CountRecords(p.Topic, p.Partition, from, p.position.ReadCommitted, limit)
 	}
 	if p.position.ReadCommitted {
 		stable, _ := g.b.LastStable(p.Topic, p.Partition)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
@@ -74,7 +73,7 @@ func (l Lag) Explain() diagnose.Lag {
 // hasUnsentRecords reports whether no client has been sent the end of a partition's lag.
 func (g group) hasUnsentRecords(p Partition) bool {
 	from := max(g.ledger.SentTo(p.TopicPartition), p.position.Done)
-	return backend.CountRecords(g.b, p.Topic, p.Partition, from, p.End, p.position.ReadCommitted, 0) > 0
+	return g.b.CountRecords(p.Topic, p.Partition, from, p.position.ReadCommitted, 0) > 0
 }
 
 // notFetched describes the members that send heartbeats and own a partition with unsent records.
@@ -127,5 +126,5 @@ func (g group) droppedText(topic string) string {
 func (g group) committedAtLastRecord(p Partition) bool {
 	next := p.Committed + 1
 	return p.Lag == 1 && p.position.Done == p.Committed &&
-		(next == p.End || backend.CountRecords(g.b, p.Topic, p.Partition, next, p.End, p.position.ReadCommitted, 0) == 0)
+		(next == p.End || g.b.CountRecords(p.Topic, p.Partition, next, p.position.ReadCommitted, 0) == 0)
 }

@@ -81,7 +81,7 @@ func absence(b backend.Backend, id string) (isEmpty bool, why string) {
 	if b.Unled(id) {
 		return false, "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
 	}
-	switch kind, hasMembers := backend.UnsupportedGroup(b, id); {
+	switch kind, hasMembers := b.UnsupportedGroup(id); {
 	case hasMembers:
 		return false, "a " + kind + " group with members; fakekafka cannot check such a group on a real cluster"
 	case kind != "":

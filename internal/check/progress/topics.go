@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
@@ -43,7 +42,7 @@ func (c *Checker) matching(pattern string) []string {
 	}
 	differs := func(topic string) bool { return !c.patterns.match(pattern, topic) }
 	if c.broker == nil {
-		return slices.DeleteFunc(backend.VisibleTopics(c.b), differs)
+		return slices.DeleteFunc(c.b.VisibleTopics(), differs)
 	}
 	p, meta := &c.patterns, c.broker.Meta.Load()
 	if p.matched == nil || p.version != meta.Version {
