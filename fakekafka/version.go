@@ -3,8 +3,6 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
-	"runtime"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
@@ -26,24 +24,12 @@ import (
 // Releases before 3.7 reject writes with acks=all if a topic's own min.insync.replicas exceeds its
 // replicas. They reject transactions if you set transaction.state.log.min.isr in that way.
 func Version(version string) Option {
-	forContainer := calledByContainerModule()
 	return embeddedOnly("Version", core.Option(func(o *core.Options) (err error) {
 		if o.Broker.Release, err = release.Find(version); err != nil {
 			return fmt.Errorf("Version(%q): %w", version, err)
 		}
-		o.Broker.Container = o.Broker.Container || forContainer
 		return nil
 	}))
-}
-
-// calledByContainerModule reports whether the first release of clients/testcontainers has called
-// Version, with the release of an image. It uses only public options, so nothing else distinguishes
-// it from a test. Later releases pass containerhooks.Container.
-func calledByContainerModule() bool {
-	var pcs [1]uintptr
-	runtime.Callers(3, pcs[:]) // skips Callers, this function and Version
-	caller, _ := runtime.CallersFrames(pcs[:]).Next()
-	return strings.HasSuffix(caller.Function, "/fakekafka/clients/testcontainers/kafka.brokerOptions")
 }
 
 // MaxVersion limits one API to this version and older ones, in addition to [Version]. With -1 the

@@ -10,7 +10,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
-	"github.com/fakekafka/fakekafka/internal/containerhooks"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // The error codes are those of the scenarios min-isr-above-replicas, from Kafka 3.6.2 and 3.7.0.
@@ -40,7 +40,7 @@ func TestMinISRAboveTheReplicas(t *testing.T) {
 	old, plain := fk.Version("3.6"), fk.Topic("orders", 1)
 	strict, strictLog := fk.Topic("orders", 1, fk.With(topicMinISR, "2")), fk.Config(transactionMinISR, "2")
 	oneReplica := fk.Config("transaction.state.log.replication.factor", "1")
-	container := containerhooks.Container(slog.New(slog.DiscardHandler), nil)
+	container := core.Set(func(o *core.Options) { o.Broker.Container = true })
 	for name, c := range map[string]struct {
 		opts          []fk.Option
 		produce, init fk.ErrorCode

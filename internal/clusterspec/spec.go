@@ -1,8 +1,6 @@
 // Package clusterspec describes a cluster as a plain value. The command's flags, Kafka's settings, a
 // Compose file and the Testcontainers packages each fill a [Spec]. [Spec.Merge] combines them,
 // [Spec.Validate] checks the result, and [Spec.Options] turns it into the options of a cluster.
-//
-// Released versions of clients/testcontainers import this package, so what they use must stay.
 package clusterspec
 
 import (

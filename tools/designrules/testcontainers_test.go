@@ -3,7 +3,6 @@ package designrules
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -11,24 +10,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Users combine a released module with a newer root, so each internal package that it imports must
-// stay compatible. Only package redpanda may link the schema libraries.
-func TestTestcontainersImports(t *testing.T) {
-	const standin = "clients/testcontainers/internal/standin"
-	shared := []string{"fakekafka", "internal/clusterspec", "internal/containerhooks", "internal/kafka/dockerimage"}
-	settings := append([]string{standin, "internal/kafka/config", "internal/kafka/listener"}, shared...)
-	want := map[string][]string{"internal/standin": shared, "kafka": settings, "redpanda": append(slices.Clip(settings), "schemaregistry")}
-	packages := read(t, filepath.Join("..", "..", "clients", "testcontainers")).files
-	require.Len(t, packages, len(want))
-	for dir, files := range packages {
+// A user of package kafka must not compile the schema libraries. The layers keep the registry out of
+// the root module's packages that it can reach, so its direct imports decide.
+func TestOnlyRedpandaLinksTheRegistry(t *testing.T) {
+	importers := map[string]bool{}
+	for dir, files := range read(t, filepath.Join("..", "..", "clients", "testcontainers")).files {
 		for _, f := range files {
 			for _, imp := range f.Imports {
-				if p, ours := strings.CutPrefix(strings.Trim(imp.Path.Value, `"`), module+"/"); ours {
-					assert.Contains(t, want[dir], p, "%s may not import it", dir)
+				p := strings.Trim(imp.Path.Value, `"`)
+				if withinAny(p, []string{module + "/schemaregistry", module + "/clients/testcontainers/redpanda"}) {
+					importers[dir] = true
 				}
 			}
 		}
 	}
+	assert.Equal(t, map[string]bool{"redpanda": true}, importers)
 }
 
 // Its dependencies would raise the workspace's versions and slow down "go test work".

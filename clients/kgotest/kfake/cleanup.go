@@ -2,8 +2,6 @@ package kfake
 
 import (
 	"time"
-
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // Compact runs the log cleaner on every topic whose cleanup.policy includes compact.
@@ -18,7 +16,7 @@ func (c *Cluster) Compact() {
 // in kfake, it does not wait for a whole segment to expire.
 func (c *Cluster) ApplyRetention() {
 	for _, info := range c.userTopics() {
-		ms, limit := kfakehooks.Retention(c.k, info.Name)
+		ms, limit := retention(c.k, info.Name)
 		t := c.k.Topic(info.Name)
 		// The calls below fail only if the topic has been deleted meanwhile.
 		if ms >= 0 {
@@ -31,7 +29,7 @@ func (c *Cluster) ApplyRetention() {
 		}
 		if limit >= 0 {
 			for _, p := range info.Partitions {
-				if offset, err := kfakehooks.TailStart(c.k, info.Name, p.Partition, limit); err == nil {
+				if offset, err := tailStart(c.k, info.Name, p.Partition, limit); err == nil {
 					_ = t.DeleteRecords(p.Partition, offset)
 				}
 			}

@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // anyKey selects every API in ControlKey.
@@ -205,8 +204,8 @@ func (c *Cluster) intercept() {
 		cs.outcomes = map[uint64]outcome{}
 		c.k.On(fakekafka.AnyAPI).Optional().When(c.isControlled).Edit(func(call *fakekafka.Call) { c.runControls(call, everyone) })
 		c.k.On(fakekafka.AnyAPI).Optional().When(cs.hasOutcome).Handle(cs.applyOutcome)
-		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasNewcomers).Edit(c.runNewcomers)
-		kfakehooks.OnWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasOutcome).Handle(cs.applyOutcome)
+		onWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasNewcomers).Edit(c.runNewcomers)
+		onWake(c.k.On(fakekafka.AnyAPI).Optional()).When(cs.hasOutcome).Handle(cs.applyOutcome)
 	})
 }
 

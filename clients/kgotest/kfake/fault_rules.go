@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // treatment is how a fault deals with a request.
@@ -72,7 +71,7 @@ func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
 
 // on begins one of the fault's rules.
 func (f *activeFault) on(api fakekafka.API) *fakekafka.FaultRule {
-	return kfakehooks.AsFault(f.h.c.k.On(api).Optional(), f.h.controlled)
+	return asFault(f.h.c.k.On(api).Optional(), f.h.controlled)
 }
 
 // treatment also applies the selectors that fakekafka's rules lack or read more widely.

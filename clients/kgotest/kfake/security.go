@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // ACL is an access rule for [User].
@@ -68,14 +67,14 @@ func (c *config) security() ([]fakekafka.Option, error) {
 		users = []user{{mechanism: "SCRAM-SHA-256", name: "admin", password: "admin", super: true}}
 	}
 	if !c.sasl {
-		opts = append(opts, kfakehooks.OptionalSASL())
+		opts = append(opts, optionalSASL())
 	}
 	// The last password of a user and mechanism applies.
 	for _, u := range users {
 		if !slices.Contains([]string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}, u.mechanism) {
 			return nil, fmt.Errorf("kfake: user %q: unknown SASL mechanism %q; use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", u.name, u.mechanism)
 		}
-		opts = append(opts, kfakehooks.Account(u.mechanism, u.name, u.password))
+		opts = append(opts, account(u.mechanism, u.name, u.password))
 		principal := "User:" + u.name
 		if u.super || !c.acls {
 			opts = append(opts, fakekafka.SuperUsers(principal))

@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // rack is the rack of each broker that the cluster starts with.
@@ -26,7 +25,7 @@ func (c *config) translate() ([]fakekafka.Option, error) {
 		fakekafka.ClusterID(c.clusterID),
 		fakekafka.Racks(slices.Repeat([]string{rack}, c.brokers)...),
 		fakekafka.ImmediateAutoCreate(),
-		kfakehooks.ImmediateCoordinators(),
+		immediateCoordinators(),
 		fakekafka.MaxFetchWait(0),
 		fakekafka.Logger(slog.New(logHandler{logger: c.log()})),
 	)
@@ -138,7 +137,7 @@ func (c *config) maxVersions() []fakekafka.Option {
 		}
 		opts = append(opts, fakekafka.MaxVersion(api, version))
 	}
-	return append(opts, kfakehooks.FittingRelease(), kfakehooks.LegacyVersions())
+	return append(opts, fittingRelease(), legacyVersions())
 }
 
 // oldestVersion returns the oldest version of an API that the brokers can serve.

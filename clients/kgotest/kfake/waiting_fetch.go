@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kfakehooks"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 )
 
 // An idle consumer always has a fetch waiting. When that wait ends, kfake passes the fetch to the control
@@ -21,7 +21,7 @@ type newcomer struct {
 	skipsShareFetch bool
 }
 
-func arrive() newcomer { return newcomer{addedAfter: kfakehooks.LatestCallID()} }
+func arrive() newcomer { return newcomer{addedAfter: fault.LatestCallID()} }
 
 func (n *newcomer) hasMissed(call *fakekafka.Call) bool {
 	if n.skipsShareFetch && call.API == fakekafka.ShareFetch {

@@ -1,5 +1,4 @@
 // Package dockerimage interprets the tags and variables of Kafka's and Redpanda's container images.
-// Released versions of clients/testcontainers import it, so it must stay compatible.
 package dockerimage
 
 import (

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -16,7 +17,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/containerhooks"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // Container is a testcontainers.Container. Its methods are safe for concurrent use.
@@ -165,7 +166,8 @@ func (c *Container) launch() error {
 		}
 	}
 	// The test can also stop and start the broker itself, so the status does not show whether it runs.
-	if !containerhooks.BrokerRuns(c.server.Cluster, c.broker.ID()) {
+	runs := func(b core.Broker) bool { return b.ID == c.broker.ID() && b.Running }
+	if !slices.ContainsFunc(core.Of(c.server.Cluster).Brokers(), runs) {
 		if err := c.broker.Start(); err != nil {
 			return err
 		}

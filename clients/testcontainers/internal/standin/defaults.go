@@ -2,7 +2,7 @@ package standin
 
 import (
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
-	"github.com/fakekafka/fakekafka/internal/containerhooks"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
@@ -17,7 +17,7 @@ func WithDefaults(spec clusterspec.Spec, vendor dockerimage.Vendor) clusterspec.
 		base.Settings["log.dirs"] = clusterspec.Setting{Value: d.LogDir}
 	}
 	if d.Testcontainers.ColdStart {
-		base.Extra = append(base.Extra, containerhooks.ColdStart())
+		base.Extra = append(base.Extra, core.Set(func(o *core.Options) { o.Broker.ColdStart = true }))
 	}
 	return base.Merge(spec)
 }

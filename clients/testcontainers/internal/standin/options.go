@@ -7,7 +7,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
-	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
 // Options is the result of WithFakekafka.
@@ -18,9 +17,6 @@ func (Options) Customize(*testcontainers.GenericContainerRequest) error {
 	return errors.New("pass WithFakekafka directly to Run of fakekafka's package kafka or redpanda")
 }
 
-// Version returns the release of Kafka that WithFakekafka selects, or else that of the image.
-func (s Setup) Version(ofImage string) string { return containerhooks.Version(ofImage, s.options) }
-
 // NewCluster starts a module's cluster, with what every container has and with the user's options.
 // It gives the spec's only listener its address.
 func (s Setup) NewCluster(spec clusterspec.Spec) (*fakekafka.Cluster, error) {
@@ -28,5 +24,5 @@ func (s Setup) NewCluster(spec clusterspec.Spec) (*fakekafka.Cluster, error) {
 		return nil, err
 	}
 	spec.Listeners[0].Listen, spec.Listeners[0].Advertise = s.listen, Host
-	return fakekafka.New(append(spec.Options(), containerhooks.Container(s.Log, s.options))...)
+	return fakekafka.New(append(spec.Options(), containerOption(s.Log, s.options))...)
 }

@@ -1,4 +1,4 @@
-package containerhooks
+package standin
 
 import (
 	"errors"
@@ -12,10 +12,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
-// Container completes a module's options, so give it last. It adds the options that the user gave to
+// containerOption completes a module's options, so give it last. It adds the options that the user gave to
 // WithFakekafka. Their configs replace the module's, and their logger receives a copy of the
 // container's log.
-func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
+func containerOption(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 	return core.Option(func(o *core.Options) error {
 		// Config rejects a name that is already set, so the user's configs start from an empty map.
 		configs := o.Broker.Config
@@ -35,11 +35,11 @@ func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 	})
 }
 
-// Version returns the release of Kafka that the user's options select, or else the module's.
-func Version(module string, user []fakekafka.Option) string {
+// Version returns the release of Kafka that WithFakekafka selects, or else that of the image.
+func (s Setup) Version(ofImage string) string {
 	o := &core.Options{Broker: broker.Options{Config: map[string]string{}}}
-	o.Broker.Release, _ = release.Find(module) // nil for the default release
-	_ = applyOptions(o, user)                  // Container reports an error
+	o.Broker.Release, _ = release.Find(ofImage) // nil for the default release
+	_ = applyOptions(o, s.options)              // NewCluster reports an error
 	if o.Broker.Release == nil {
 		return ""
 	}
