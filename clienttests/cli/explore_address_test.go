@@ -146,17 +146,6 @@ func TestExploreTellsInstancesApartAtAFixedAddress(t *testing.T) {
 	explores(t, "-out out -listen "+addr+" -replay "+crashAfterProduce, unmarked, 0)
 }
 
-// The third release accepts this combination.
-func TestExploreIgnoresTheRegistrysPortWithParallel(t *testing.T) {
-	long.Only(t)
-	t.Parallel()
-	busy, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer busy.Close()
-	flags := "-out out -parallel 2 -schema-registry " + busy.Addr().String() + " -replay " + crashAfterProduce
-	explores(t, flags, relayCommand("-job"), 0, "must read SCHEMA_REGISTRY_URL")
-}
-
 func TestExploreRejectsInvalidAddresses(t *testing.T) {
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -166,6 +155,7 @@ func TestExploreRejectsInvalidAddresses(t *testing.T) {
 	for flags, want := range map[string]string{
 		"-parallel 2 -listen " + addr:               "runs cannot share a fixed port",
 		"-parallel 2 -listener PLAINTEXT://" + addr: "runs cannot share a fixed port",
+		"-parallel 2 -schema-registry " + addr:      "runs cannot share a fixed port",
 		"-faults add-broker -listen " + addr:        "do not apply to brokers with fixed ports",
 		"-advertise localhost":                      "only for a fixed port",
 		"-compose-service kafka":                    "needs -compose",

@@ -3,12 +3,10 @@ package explorecmd
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
@@ -20,14 +18,10 @@ import (
 var addressFaults = []schedule.Kind{schedule.ChangeAddress, schedule.AddBroker, schedule.RemoveBroker}
 
 // fixAddresses adapts a search to the ports that the flags fix. k has the options of the search.
-func (f *Command) fixAddresses(c *explorer.Config, spec *clusterspec.Spec, k *fakekafka.Cluster, log *slog.Logger) error {
+func (f *Command) fixAddresses(c *explorer.Config, spec *clusterspec.Spec, k *fakekafka.Cluster) error {
 	s, brokers := &c.Scenario, core.Of(k).Embedded().Servers.FixedPorts()
 	_, port, _ := net.SplitHostPort(spec.Registry.Addr)
 	registry := strings.Trim(port, "0") != ""
-	if s.Parallel > 1 && !brokers && registry { // released versions accept this
-		log.Warn("with -parallel, each start of the worker gets its own registry address, so it must read SCHEMA_REGISTRY_URL; -schema-registry 0 removes this warning")
-		spec.Registry.Addr, registry = cmdline.FreePort, false
-	}
 	c.FixedAddresses = brokers || registry
 	switch {
 	case !brokers && f.shared.Advertises():

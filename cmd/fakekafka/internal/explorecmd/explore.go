@@ -141,7 +141,7 @@ func (f *Command) probe(c *explorer.Config, cluster *server.Config) error {
 		return err
 	}
 	defer k.Close()
-	if err := f.fixAddresses(c, &cluster.Spec, k, cluster.Log); err != nil || cluster.DataDir != "" {
+	if err := f.fixAddresses(c, &cluster.Spec, k); err != nil || cluster.DataDir != "" {
 		return err
 	}
 	_, err = c.Prepare(k, false)
