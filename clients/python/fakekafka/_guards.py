@@ -58,8 +58,8 @@ def _before_reset(api: API) -> None:
 
 
 def _active_in_fixtures(api: API) -> list[str]:
-    # Tests of released versions may reset while a fixture expects members.
-    kept = [u for u in api.effects.undo[: api.effects.kept] if u and not u.members]
+    drop_ended_expectations(api)
+    kept = [u for u in api.effects.undo[: api.effects.kept] if u]
     faults = api.call("GET", "faults")["faults"] if kept else []
     # A fault may have been removed, or have acted as often as it can.
     live = [f for f in faults if not 0 < f["rule"].get("times", 0) <= f["count"]]

@@ -494,13 +494,15 @@ def test_expect_members_ends_with_its_test_or_fixture(
         @pytest.mark.usefixtures("pair")
         class TestResetBeforeMet:
             def test_reset(self, kafka): kafka.reset()
-            def test_next(self, kafka): assert expecting(kafka) == []
+            def test_next(self, kafka): assert expecting(kafka) == ["billing"]
 
         class TestNeverMet:
             def test_it(self, pair): pass
         def test_after_the_fixture(kafka): assert expecting(kafka) == []
     """
     (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
-    reports = failures(source, 16)
-    assert set(reports) == {"TestKept::test_unused_fault"}
+    reports = failures(source, 15)
+    reset = "TestResetBeforeMet::test_reset"
+    assert set(reports) == {"TestKept::test_unused_fault", reset}
+    assert "expect_members of group billing" in reports[reset][1]
     assert reports["TestKept::test_unused_fault"][0] == "call"
