@@ -94,7 +94,7 @@ func TestReferenceLinksNameDeclarations(t *testing.T) {
 	}
 }
 
-// These waits were released without a context form. Add none.
+// Only these waits lack a context form. Add none.
 var withoutContextForm = []string{"TopicHandle.AwaitMatches", "TransactionHandle.AwaitState"}
 
 // The table in the package comment must list every wait and every context form.

@@ -136,7 +136,7 @@ func TestAdviceForOneNodeOfACluster(t *testing.T) {
 	require.NotContains(t, p.log(), "-listen")
 }
 
-// These command lines worked in the released commits, which ignored the variables' files and addresses.
+// An image's variables must not prevent a start if flags replace their files and addresses.
 func TestFlagsOverrideImageVariables(t *testing.T) {
 	t.Parallel()
 	with := func(env string, args ...string) *process {

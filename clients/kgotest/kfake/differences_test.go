@@ -26,7 +26,7 @@ func TestFakekafkaIsTheSameCluster(t *testing.T) {
 	})
 }
 
-// kfake's AddNode elects new leaders. Released tests may rely on the promise that ours does not.
+// kfake's AddNode elects new leaders. Ours does not, as docs/migrating.md says.
 func TestAddedNodeLeadsOnlyAfterAShuffle(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		node, _, err := r.AddNode(-1, 9093)
@@ -58,7 +58,7 @@ func TestFaultOfAnAcknowledgementSkipsAWaitingFetch(t *testing.T) {
 }
 
 // kfake passes a waiting ShareFetch to a new function. Here its edit would be lost, so the function
-// gets the next request, as released tests expect.
+// gets the next request.
 func TestNewControlEditsTheNextShareFetch(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		r.SetGroupConfigs("g", map[string]string{"share.auto.offset.reset": "earliest"})

@@ -31,7 +31,7 @@ ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "i
 @pytest.mark.parametrize("typed", [True, False])
 def test_a_client_receives_what_was_produced(kafka: Broker, typed: bool) -> None:
     orders = kafka.topic("orders")
-    # post has always sent the non-ASCII text of a JSON value as escapes.
+    # post sends the non-ASCII text of a JSON value as escapes.
     cases = [case for case in STORED if typed or not isinstance(case[0], dict)]
     for data, _ in cases:
         if typed:

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Released replay strings contain these resources.
+// Replay strings contain these resources.
 func TestGroupInStepNames(t *testing.T) {
 	require.Equal(t, "g", groupOf(&kmsg.TxnOffsetCommitRequest{Group: "g"}))
 	require.Equal(t, "a", groupOf(&kmsg.OffsetFetchRequest{Version: 8, Groups: []kmsg.OffsetFetchRequestGroup{{Group: "a"}, {Group: "b"}}}))

@@ -34,7 +34,7 @@ func (g *group) addLogDirs(c *Cluster, overrides settings.Set) {
 	r, _ := release.Find(c.Version) // nil for the default release
 	for i, b := range c.Brokers {
 		dirs := g.brokers[0].project.byName[b.Source].logDirs(b.ID)
-		// An invalid value is ignored, because released versions start with it.
+		// Only DescribeLogDirs reads the value, so an invalid one does not keep the cluster from starting.
 		if _, err := config.For(r).Check("log.dirs", dirs); err == nil {
 			c.Brokers[i].LogDirs = dirs
 		}

@@ -28,8 +28,8 @@ type Image struct {
 	ClusterID        string
 	Topics           string // KAFKA_CREATE_TOPICS, separated by commas
 	Roles, ZooKeeper string // process.roles and zookeeper.connect, if they were taken out of the settings
-	// Lenient makes a store or JAAS file that cannot be read a warning. -env and -config-file must
-	// start without them, as they did in earlier releases.
+	// Lenient makes a store or JAAS file that cannot be read a warning. The settings of -env and
+	// -config-file often name files that exist only inside a container.
 	Lenient bool
 	// HasDataDir says that -data-dir is given, so no message advises it.
 	HasDataDir bool
