@@ -52,6 +52,15 @@ func TestWithFakekafkaOverridesTheContainersSettings(t *testing.T) {
 	})
 }
 
+// Outside a container, Kafka 3.6 rejects this write.
+func TestContainerAcceptsAMinISRAboveTheReplicas(t *testing.T) {
+	eachModuleWith(t, []fakekafka.Option{
+		fakekafka.Version("3.6"), fakekafka.Topic("orders", 1, fakekafka.With("min.insync.replicas", "2")),
+	}, func(t *testing.T, _ broker, address string) {
+		require.NoError(t, produce(t, newClient(t, address), "12.50"))
+	})
+}
+
 func TestWithFakekafkaPassesKafkaTimings(t *testing.T) {
 	_, address := runRedpanda(t, redpanda.WithFakekafka(fakekafka.KafkaTimings()))
 	assert.ErrorContains(t, findCoordinator(t, address), "COORDINATOR_NOT_AVAILABLE")
