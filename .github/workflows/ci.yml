@@ -47,6 +47,9 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
+      - uses: actions/setup-python@v7 # first, so that the next one provides python3
+        with:
+          python-version-file: examples/frameworks/quixstreams/.python-version
       - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version

@@ -18,13 +18,15 @@ import (
 
 const (
 	maven = "mvn -q -B dependency:copy-dependencies -DoutputDirectory=lib && javac -proc:none -cp 'lib/*' -d classes *.java"
-	pip   = "python3 -m pip install -q --target lib -r requirements.txt"
 	npm   = "npm install --silent --no-audit --no-fund"
+
+	// Only pyenv and uv read .python-version, so the command names the release.
+	pip = `"python$(cat .python-version)" -m venv venv && venv/bin/python -m pip install -q -r requirements.txt`
 
 	// The first two options save CPU time at each start. RocksDB unpacks its library into the
 	// temporary directory, and a crash leaves it there.
 	java   = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir={dir} -cp classes:lib/* "
-	python = "env PYTHONPATH=lib python3 "
+	python = "venv/bin/python "
 )
 
 // framework describes the worker in the folder of that name.
@@ -67,20 +69,25 @@ func TestFrameworks(t *testing.T) {
 // prepare installs a copy of the worker and returns its directory.
 func (f framework) prepare(t *testing.T) string {
 	root := t.TempDir()
-	// pyenv looks for .python-version above the working directory, and Quix Streams needs that release.
-	for _, file := range []string{"orders.jsonl", "../../.python-version"} {
-		data, err := os.ReadFile(file)
-		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(filepath.Join(root, filepath.Base(file)), data, 0o600))
-	}
 	dir := filepath.Join(root, f.name)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(f.name)))
+	copyInto(t, root, "orders.jsonl")
+	if _, err := os.Stat(filepath.Join(dir, ".python-version")); err != nil { // only Quix Streams has its own
+		copyInto(t, dir, "../../.python-version")
+	}
 
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", f.install)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s: %s", f.install, out)
 	return dir
+}
+
+func copyInto(t *testing.T, dir, file string) {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), data, 0o600))
 }
 
 // explore runs a search, logs its verdict and time, requires its exit code and returns its report.
