@@ -134,19 +134,6 @@ func TestRequestWhoseHookOutlastsARestartTakesEffect(t *testing.T) {
 	}, fk.Topic("o", 1))
 }
 
-func TestStopWaitsASecondForAClientThatDoesNotRead(t *testing.T) {
-	t.Parallel()
-	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		k.Topic("o").Produce(fk.Record{Value: make([]byte, 900_000)})
-		client := dialRaw(t, k, "c")
-		for range 20 {
-			client.Send(brokertest.FetchRequest("o", 0, 0))
-		}
-		synctest.Wait()
-		require.Equal(t, time.Second, timeOf(func() { k.Broker(1).Stop() }))
-	}, fk.Topic("o", 1))
-}
-
 func TestStopContinuesOnceItHasDroppedADelayedResponse(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"syscall"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/run/memnet"
-	"github.com/fakekafka/fakekafka/internal/run/sockets"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -19,19 +16,12 @@ const (
 	// maxFreedRounds bounds a chain of requests that free each other, such as a write and a fetch. Clients
 	// that keep sending would never let it end.
 	maxFreedRounds = 4
-	// writeCheck is how often AwaitFreed checks whether a write waits for its client. No event reports that.
-	writeCheck = time.Millisecond
-	// writeLimit is the time after which a write is assumed to wait for its client, if its socket cannot
-	// be inspected.
-	writeLimit = 100 * time.Millisecond
 )
 
 type freedConn struct {
 	conn  *Conn
 	rests uint64
-
-	responses int64     // so far, including the one that is being written
-	since     time.Time // when that write was first seen
+	write writeWatch
 }
 
 func (f freedConn) isDone() bool {
@@ -79,55 +69,31 @@ func (ns *Servers) AwaitFreed() (waited bool) {
 }
 
 func (ns *Servers) awaitRound(ctx context.Context, freed []freedConn) error {
-	for ctx.Err() == nil {
-		period, cancel := context.WithTimeout(ctx, writeCheck)
-		err := ns.Loop.Await(period, func() bool {
-			freed = slices.DeleteFunc(freed, freedConn.isDone)
-			return len(freed) == 0
-		})
-		cancel()
-		if !errors.Is(err, context.DeadlineExceeded) {
-			return err
-		}
+	err := ns.awaitCheckingWrites(ctx, func() bool {
+		freed = slices.DeleteFunc(freed, freedConn.isDone)
+		return len(freed) == 0
+	}, func() {
 		for i := range freed {
 			freed[i].checkWrite()
 		}
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		ns.giveUpOn(freed)
 	}
-	ns.giveUpOn(freed)
-	return ctx.Err()
+	return err
 }
 
 // checkWrite records that the connection waits for its client, if a write is blocked.
 func (f *freedConn) checkWrite() {
 	c := f.conn
-	if phase, _ := c.activity(); phase != writing {
+	if phase, _ := c.activity(); phase != writing || !f.write.isBlocked(c) {
 		return
 	}
-	if responses := c.input.responses.Load(); f.since.IsZero() || responses != f.responses {
-		f.responses, f.since = responses, time.Now()
-	}
-	isFull, isKnown := c.isFull()
-	if !isKnown && time.Since(f.since) >= writeLimit {
-		isFull = true
-		c.server.set.Journal.NoteTimeLimitIn(c.Scope(), "a call continues", writeLimit,
-			fmt.Sprintf("client %q has not read a response of broker %d", display.Bounded(c.ClientID()), c.NodeID()))
-	}
 	c.changeState(func(s *connState) {
-		if isFull && s.phase == writing {
+		if s.phase == writing {
 			s.beginWait(ForClient, nil)
 		}
 	})
-}
-
-// isFull reports whether the client must read before more can be written.
-func (c *Conn) isFull() (isFull, isKnown bool) {
-	switch nc := c.nc.(type) {
-	case *memnet.Conn:
-		return nc.Full(), true
-	case syscall.Conn:
-		return sockets.IsFull(nc)
-	}
-	return false, false
 }
 
 func (ns *Servers) freedConns() (all []freedConn) {

@@ -79,10 +79,15 @@ type Conn struct {
 	closed     concurrent.Pointer[time.Time] // see ClosedAt
 	cutOff     atomic.Bool                   // see WasCutOff
 	unserved   atomic.Bool                   // see SentUnserved
+
+	// A broker's stop can close the socket later than the connection; see closeAfterWrites.
+	socketClosed chan struct{} // ends the waits of responses that are being written
+	socketOnce   sync.Once
+	leaveOnce    sync.Once
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, Listener: l, nc: nc}
+	c := &Conn{server: n, Listener: l, nc: nc, socketClosed: make(chan struct{})}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
@@ -168,15 +173,24 @@ func (c *Conn) end(err error) {
 	default:
 		c.close(err.Error(), isClientsClose(err))
 	}
+	c.abandonRequest()
 	if c.ahead != nil {
 		<-c.ahead // closing the socket ends the reader
 	}
-	for _, fn := range c.onClose {
-		fn()
-	}
-	c.server.set.Journal.Clients.Disconnect(c.outcome.client)
+	c.leave()
 	c.releaseBuffers()
-	c.server.forget(c)
+}
+
+// leave removes a closed connection from the other components. Call it only when no request is being
+// handled. Only the first call has an effect.
+func (c *Conn) leave() {
+	c.leaveOnce.Do(func() {
+		for _, fn := range c.onClose {
+			fn()
+		}
+		c.server.set.Journal.Clients.Disconnect(c.outcome.client)
+		c.server.forget(c)
+	})
 }
 
 // isClientsClose reports whether an error of a connection that the broker has not closed means that the

@@ -29,7 +29,24 @@ func (c *Conn) DroppedAt() time.Time {
 }
 
 func (c *Conn) close(why string, byClient bool) {
+	if c.markClosed(why, byClient) {
+		c.closeSocket()
+	}
+}
+
+// closeSocket ends all reads and writes. Call it after markClosed.
+func (c *Conn) closeSocket() {
+	c.socketOnce.Do(func() {
+		close(c.socketClosed)
+		c.nc.Close()
+	})
+}
+
+// markClosed ends the connection for everything but its socket. It reports whether this was the first
+// call, whose caller is responsible for the socket.
+func (c *Conn) markClosed(why string, byClient bool) (isFirst bool) {
 	c.closeOnce.Do(func() {
+		isFirst = true
 		c.checkGivenUp() // a process that fails is cut off before the reader has seen its close
 		now := new(time.Now())
 		concurrent.Store(&c.closed, now)
@@ -43,11 +60,11 @@ func (c *Conn) close(why string, byClient bool) {
 		concurrent.Store(&c.reason, &why)
 		c.changeState(func(s *connState) { s.isClosed = true })
 		c.cancel()
-		c.nc.Close()
 		if c.server.set.Log.Enabled(context.Background(), slog.LevelDebug) {
 			c.server.set.Log.Debug("connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", why)
 		}
 	})
+	return isFirst
 }
 
 // ClosedAt returns the wall-clock time at which the broker closed the connection or noticed the

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
@@ -23,7 +24,9 @@ const maxPooledBytes = 64 << 10
 
 // write sends a response.
 func (c *Conn) write(a protocol.Response) error {
-	c.beginResponse()
+	if !c.beginResponse() {
+		return eventloop.ErrClosed
+	}
 	if c.sendQueue != nil || c.server.link.slow() {
 		return c.send(a)
 	}

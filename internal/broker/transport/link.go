@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -150,7 +151,7 @@ func (c *Conn) enqueue(t turn, b []byte) error {
 		c.Waits(ForClient, nil)
 		select {
 		case <-u.room:
-		case <-c.done:
+		case <-c.socketClosed:
 			return eventloop.ErrClosed
 		}
 	}
@@ -180,6 +181,7 @@ func (u *sendQueue) written(d delayedResponse) {
 
 func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 	defer c.server.set.Loop.Notify() // a stop may wait for the responses that are left
+	defer c.closeSocket()            // Close leaves it open after a stop
 	for {
 		u.mu.Lock()
 		list := u.queue
@@ -189,18 +191,18 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 			select {
 			case <-u.wake:
 				continue
-			case <-c.done:
+			case <-c.socketClosed:
 				return
 			}
 		}
 		for _, d := range list {
 			wait := time.Until(d.at)
-			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 && c.IsOpen() {
+			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 && !concurrent.Closed(c.socketClosed) {
 				wait = max(wait, 0) + c.pacers.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
 			due := time.Now().Add(wait)
 			isCutShort := wait > 0 && !eventloop.SleepUnless(wait, c.latencyEnded)
-			if isCutShort && (!c.IsOpen() || time.Until(due) > drainTimeout) {
+			if isCutShort && (!c.isStopping.Load() || time.Until(due) > drainTimeout) {
 				c.Close("the broker stopped before a delayed response was due")
 				return
 			}

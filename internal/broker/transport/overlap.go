@@ -83,7 +83,7 @@ func (c *Conn) awaitTurn(t turn, out io.Writer, start []byte) (rest []byte, err 
 func (c *Conn) sleepAlone(d time.Duration) {
 	const period, stride = 4999, 1931 // primes, so that the extra times differ and are not round
 	extra := time.Duration(1 + c.server.set.turns.Add(1)*stride%period)
-	eventloop.SleepUnless(d+extra, c.done)
+	eventloop.SleepUnless(d+extra, c.socketClosed)
 	runtime.Gosched() // if another timer is due by chance, its goroutine runs first
 }
 

@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// drainTimeout limits how long a stopping broker waits for hooks, and for clients to read their
-// responses. It is also the longest remaining latency of a response that the broker still writes.
+// drainTimeout limits how long a stopping broker waits for hooks, and how long a client can then read
+// its responses. It is also the longest remaining latency of a response that the broker still writes.
 const drainTimeout = time.Second
 
 // Shutdown is a broker's controlled shutdown. As on Kafka, a request that is ready, or that the move
@@ -23,11 +24,13 @@ type Shutdown struct {
 	conns      []*Conn
 	wasWaiting map[*Conn]bool // before the leaders moved, for anything but a callback
 	isFromHook bool
+	writes     map[*Conn]*writeWatch
+	isBlocked  map[*Conn]bool // a write has waited for the client
 }
 
 // BeginShutdown notes the requests that are waiting. Call it before the leaders move.
 func (n *Server) BeginShutdown() *Shutdown {
-	s := &Shutdown{server: n, wasWaiting: map[*Conn]bool{}}
+	s := &Shutdown{server: n, wasWaiting: map[*Conn]bool{}, writes: map[*Conn]*writeWatch{}, isBlocked: map[*Conn]bool{}}
 	for _, c := range n.Connections() {
 		_, reason := c.activity()
 		s.wasWaiting[c] = reason != notWaiting && !reason.IsCallback()
@@ -45,10 +48,11 @@ func (s *Shutdown) StopServing() {
 	}
 }
 
-// Finish closes the connections together, once their responses are written. Call it after
-// StopServing, but not on the loop.
+// Finish closes the connections together, once their responses are written or wait for their
+// clients. Call it after StopServing, but not on the loop.
 func (s *Shutdown) Finish(why string) {
 	s.isFromHook = eventloop.InCallback()
+	s.checkWrites()
 	// Waiting for a latency would lengthen the outage, and would need the time of a bubble to advance.
 	for _, c := range s.conns {
 		c.endLatency()
@@ -57,7 +61,21 @@ func (s *Shutdown) Finish(why string) {
 		s.await(s.owesResponse)
 	}
 	for _, c := range s.conns {
-		c.Close(why)
+		c.closeAfterWrites(why)
+	}
+}
+
+// checkWrites notes the connections whose writes wait for their clients. It may also note one whose
+// client is merely slower than the broker. That client loses nothing, because the writes continue.
+func (s *Shutdown) checkWrites() {
+	for _, c := range s.conns {
+		if s.isBlocked[c] || !c.IsOpen() || !c.hasUnwritten() {
+			continue
+		}
+		if s.writes[c] == nil {
+			s.writes[c] = new(writeWatch)
+		}
+		s.isBlocked[c] = s.writes[c].isBlocked(c)
 	}
 }
 
@@ -81,20 +99,18 @@ func (s *Shutdown) await(isBusy func(*Conn) bool) {
 	ns, conns := s.server.set, s.conns
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
-	err := ns.Loop.Await(ctx, func() bool {
+	err := ns.awaitCheckingWrites(ctx, func() bool {
 		for len(conns) > 0 && !isBusy(conns[0]) {
 			conns = conns[1:]
 		}
 		return len(conns) == 0
-	})
+	}, s.checkWrites)
 	if errors.Is(err, context.DeadlineExceeded) {
-		c := conns[0]
-		ns.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d stops", c.NodeID()), drainTimeout,
-			fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
+		conns[0].noteUndelivered("stops")
 	}
 }
 
-// owesResponse reports whether a connection's response is on its way.
+// owesResponse reports whether a connection's response is on its way, and does not wait for the client.
 func (s *Shutdown) owesResponse(c *Conn) bool {
 	state := &c.state
 	state.mu.Lock()
@@ -109,7 +125,44 @@ func (s *Shutdown) owesResponse(c *Conn) bool {
 		// a sync.Once.
 		isAdvancing = !s.isFromHook
 	}
-	return c.IsOpen() && (state.delayed > 0 || state.phase == writing || (state.phase == handling && isAdvancing))
+	return c.IsOpen() && ((state.hasUnwritten() && !s.isBlocked[c]) || (state.phase == handling && isAdvancing))
+}
+
+// closeAfterWrites is Close, but leaves the socket open for the responses that are not yet written.
+// For the client, that is like a close with more data in the socket's buffer. Whether it gets a
+// response therefore does not depend on how fast it reads during the stop.
+func (c *Conn) closeAfterWrites(why string) {
+	if !c.markClosed(why, false) {
+		return
+	}
+	if !c.hasUnwritten() || !c.server.set.Runner.Go(c.finishWrites) {
+		c.closeSocket()
+		return
+	}
+	// Other components learn of the close now, as for any other connection.
+	if phase, _ := c.activity(); phase == handling {
+		// Its goroutine calls leave, once the read ahead has ended. After an error, closeSocket ends that.
+		_ = c.nc.SetReadDeadline(time.Unix(1, 0))
+	} else {
+		c.leave()
+	}
+}
+
+// finishWrites closes the socket when all responses are written, or after drainTimeout.
+func (c *Conn) finishWrites() {
+	defer c.closeSocket()
+	ns := c.server.set
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	err := ns.Loop.Await(ctx, func() bool { return !c.hasUnwritten() || concurrent.Closed(c.socketClosed) })
+	if errors.Is(err, context.DeadlineExceeded) {
+		c.noteUndelivered("closes a connection")
+	}
+}
+
+func (c *Conn) noteUndelivered(action string) {
+	c.server.set.Journal.NoteTimeLimitIn(c.Scope(), fmt.Sprintf("broker %d %s", c.NodeID(), action), drainTimeout,
+		fmt.Sprintf("client %q has not received its response", display.Bounded(c.ClientID())))
 }
 
 // awaitStop blocks a request that arrives during a shutdown until its connection is closed. A client

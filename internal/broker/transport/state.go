@@ -143,9 +143,13 @@ func (c *Conn) Wake() {
 
 func (c *Conn) beginRequest() { c.changeState(func(s *connState) { s.phase = handling }) }
 
-// beginResponse is called before a response is written, after which the client may send more.
-func (c *Conn) beginResponse() {
+// beginResponse is called before a response is written, after which the client may send more. It
+// reports false if a stop has closed the connection, whose socket may be open for earlier responses.
+func (c *Conn) beginResponse() (mayWrite bool) {
 	c.changeState(func(s *connState) {
+		if mayWrite = !s.isClosed || !c.isStopping.Load(); !mayWrite {
+			return
+		}
 		s.phase = writing
 		switch {
 		case !s.isFreed || s.backlogEnd > 0:
@@ -155,6 +159,25 @@ func (c *Conn) beginResponse() {
 			s.backlogEnd = c.input.bytes.Load()
 		}
 	})
+	return mayWrite
+}
+
+// hasUnwritten reports whether a response is being written, or is in the send queue.
+func (c *Conn) hasUnwritten() bool {
+	s := &c.state
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hasUnwritten()
+}
+
+func (s *connState) hasUnwritten() bool { return s.phase == writing || s.delayed > 0 }
+
+// abandonRequest makes a closed connection idle.
+func (c *Conn) abandonRequest() {
+	c.changeState(func(s *connState) { s.phase = idle })
+	if c.isStopping.Load() {
+		c.server.set.Loop.Notify() // for finishWrites
+	}
 }
 
 // endRequest makes the connection idle. It stays freed if the client had written more.
