@@ -89,5 +89,4 @@ const (
 	EventReleased         = model.EventReleased
 	EventExpectationMet   = model.EventExpectationMet
 	EventExpectationLimit = model.EventExpectationLimit
-	EventUnknownClient    = model.EventUnknownClient
 )

@@ -78,3 +78,5 @@ func (noTopics) TopicByID(assignors.TopicID) (Topic, bool) { return Topic{}, fal
 func (noTopics) TopicNames() []string                      { return nil }
 func (noTopics) Version() int64                            { return 0 }
 func (noTopics) LastCreated() int64                        { return 0 }
+
+func (noTopics) DeletedSince(int64) ([]string, bool) { return nil, false }

@@ -43,6 +43,8 @@ func (m *indexedMetadata) TopicNames() []string { return m.names }
 func (m *indexedMetadata) Version() int64       { return 1 }
 func (m *indexedMetadata) LastCreated() int64   { return 1 }
 
+func (m *indexedMetadata) DeletedSince(int64) ([]string, bool) { return nil, false }
+
 // BenchmarkConsumerGroupSettles measures a group of 1,000 members and 10,000 partitions, from the
 // first join until all members are stable.
 func BenchmarkConsumerGroupSettles(b *testing.B) {

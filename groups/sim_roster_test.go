@@ -30,6 +30,8 @@ func (rosterTopics) TopicNames() []string { return []string{"in", "log"} }
 func (n rosterTopics) Version() int64     { return int64(n) }
 func (rosterTopics) LastCreated() int64   { return 0 }
 
+func (rosterTopics) DeletedSince(int64) ([]string, bool) { return nil, false }
+
 // rosterSim drives the members of a share or streams group through random events.
 type rosterSim struct {
 	t       *testing.T

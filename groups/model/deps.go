@@ -25,6 +25,9 @@ type Metadata interface {
 	Version() int64
 	// LastCreated is the version of the last change that created a topic.
 	LastCreated() int64
+	// DeletedSince returns the topics deleted after a version, which saves a scan of all topics. It
+	// may report that they are not known.
+	DeletedSince(version int64) (names []string, known bool)
 }
 
 // Deps holds a shard's dependencies.

@@ -62,5 +62,4 @@ const (
 	EventReleased         EventKind = "released"           // a step was released
 	EventExpectationMet   EventKind = "expectation met"    // all expected members have joined
 	EventExpectationLimit EventKind = "expectation missed" // ExpectMembers timed out
-	EventUnknownClient    EventKind = "unknown client"     // no longer emitted
 )

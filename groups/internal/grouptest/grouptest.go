@@ -44,6 +44,8 @@ func (m *Metadata) TopicNames() []string                  { return slices.Sorted
 func (m *Metadata) Version() int64                        { return m.version }
 func (m *Metadata) LastCreated() int64                    { return m.created }
 
+func (m *Metadata) DeletedSince(int64) ([]string, bool) { return nil, false }
+
 func (m *Metadata) TopicByID(id assignors.TopicID) (model.Topic, bool) {
 	for _, t := range m.Topics {
 		if t.ID == id {

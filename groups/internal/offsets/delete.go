@@ -115,14 +115,7 @@ func (m *Manager) deleteWithTopic(deleted func(topic string, v offsetstore.Entry
 
 // deletedTopics returns the old IDs of the topics that were deleted since old, by name.
 func (m *Manager) deletedTopics(old model.Metadata) map[string]assignors.TopicID {
-	var candidates []string
-	known := false
-	// Metadata that tracks deletions saves the scan of all topics.
-	if tracker, ok := m.ctx.Metadata.(interface {
-		DeletedSince(version int64) ([]string, bool)
-	}); ok {
-		candidates, known = tracker.DeletedSince(old.Version())
-	}
+	candidates, known := m.ctx.Metadata.DeletedSince(old.Version())
 	if !known {
 		candidates = old.TopicNames()
 	}

@@ -194,8 +194,7 @@ func (g groupsView) TopicNames() []string { return g.Snapshot.TopicNames() }
 func (g groupsView) Version() int64       { return g.Snapshot.Version }
 func (g groupsView) LastCreated() int64   { return g.lastCreated }
 
-// DeletedSince returns the topics deleted after the given version, which saves a shard from
-// comparing all topics. known is false unless that version is the previous one.
+// DeletedSince knows only the deletions since the previous version.
 func (g groupsView) DeletedSince(version int64) (names []string, known bool) {
 	return g.deleted, version == g.Version()-1
 }
