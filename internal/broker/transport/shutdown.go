@@ -66,7 +66,7 @@ func (s *Shutdown) Finish(why string) {
 }
 
 // checkWrites notes the connections whose writes wait for their clients. It may also note one whose
-// client is merely slower than the broker. That client loses nothing, because the writes continue.
+// client is merely slower than the broker. The writes to that client continue after the stop.
 func (s *Shutdown) checkWrites() {
 	for _, c := range s.conns {
 		if s.isBlocked[c] || !c.IsOpen() || !c.hasUnwritten() {
