@@ -2,8 +2,8 @@
 //
 //	apicheck OLD_DIR NEW_DIR [FOLDER[.PREFIX]...]
 //
-// If folders are given, only their packages count as public. With a prefix, as in groups.Event, the
-// package counts as internal, except for the constants, functions and aliases that have the prefix.
+// If folders are given, only their packages count as public. With prefixes, as in groups.Event
+// groups.Step, a package counts as internal, except for the constants, functions and aliases that have one.
 //
 // It runs apidiff on each public package. By itself, apidiff compares types from other packages by
 // name only. Apicheck treats the internal types that a public package exposes as its own: they may
@@ -47,10 +47,10 @@ func main() {
 
 // incompatibleChanges compares the modules in two directories and returns one line per change.
 func incompatibleChanges(oldDir, newDir string, only []string) ([]string, error) {
-	prefixes := map[string]string{} // by folder
+	prefixes := map[string][]string{} // by folder
 	for _, arg := range only {
 		folder, prefix, _ := strings.Cut(arg, ".")
-		prefixes[folder] = prefix
+		prefixes[folder] = append(prefixes[folder], prefix)
 	}
 	before, err := load(oldDir, prefixes)
 	if err != nil {
@@ -72,7 +72,8 @@ func incompatibleChanges(oldDir, newDir string, only []string) ([]string, error)
 		}
 		report := apidiff.Changes(before.view(path, before), after.view(path, before))
 		for _, c := range report.Changes {
-			if !c.Compatible && strings.HasPrefix(c.Message, before.prefix[path]) {
+			counts := func(prefix string) bool { return strings.HasPrefix(c.Message, prefix) }
+			if !c.Compatible && slices.ContainsFunc(before.prefixes[path], counts) {
 				changes = append(changes, path+": "+c.Message)
 			}
 		}
@@ -82,15 +83,15 @@ func incompatibleChanges(oldDir, newDir string, only []string) ([]string, error)
 
 // module holds the type information of one version of a module.
 type module struct {
-	public map[string]*types.Package // by import path
-	prefix map[string]string         // of the names that count, by import path
+	public   map[string]*types.Package // by import path
+	prefixes map[string][]string       // of the names that count, by import path
 	// unreleased lists the types that a program written against the released version cannot name
 	// directly. It can use them only through the names of a released package.
 	unreleased []*types.TypeName
 }
 
 // load reads a module. If prefixes has folders, the packages in other folders count as internal.
-func load(dir string, prefixes map[string]string) (*module, error) {
+func load(dir string, prefixes map[string][]string) (*module, error) {
 	root, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
@@ -111,7 +112,7 @@ func load(dir string, prefixes map[string]string) (*module, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
-	m := &module{public: map[string]*types.Package{}, prefix: map[string]string{}}
+	m := &module{public: map[string]*types.Package{}, prefixes: map[string][]string{}}
 	for _, p := range pkgs {
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("%s: %w", dir, p.Errors[0])
@@ -119,12 +120,15 @@ func load(dir string, prefixes map[string]string) (*module, error) {
 		if len(p.GoFiles) == 0 || p.Name == "main" { // no program can import it
 			continue
 		}
-		prefix, isListed := prefixes[strings.TrimPrefix(p.PkgPath, p.Module.Path+"/")]
-		isPublic := isListed || len(prefixes) == 0 && !strings.Contains(p.PkgPath+"/", "/internal/")
-		if isPublic {
-			m.public[p.PkgPath], m.prefix[p.PkgPath] = p.Types, prefix
+		own := prefixes[strings.TrimPrefix(p.PkgPath, p.Module.Path+"/")]
+		if len(prefixes) == 0 && !strings.Contains(p.PkgPath+"/", "/internal/") {
+			own = []string{""}
 		}
-		if isPublic && prefix == "" {
+		isPublic := own != nil
+		if isPublic {
+			m.public[p.PkgPath], m.prefixes[p.PkgPath] = p.Types, own
+		}
+		if slices.Contains(own, "") {
 			continue
 		}
 		for _, name := range p.Types.Scope().Names() {

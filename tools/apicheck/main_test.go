@@ -161,10 +161,11 @@ func TestOnlyListedPackagesArePublic(t *testing.T) {
 		{"listed package changed", []string{"Await", "await"}, "api: Await: removed"},
 		{"exposed field removed", []string{"; Epoch int32", ""}, "Epoch: removed"},
 		{"name with the prefix removed", []string{"const Joined = model.Joined", ""}, "groups: Joined: removed"},
+		{"alias with another prefix removed", []string{"type Kind = model.Kind", "", "groups.Kind", "any"}, "groups: Kind: removed"},
 		{"name with the prefix changed", []string{`"joined"`, `"left"`}, "groups: Joined: value changed"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			checkChanges(t, before, writeFiles(t, afterMove, tt.replacements...), tt.want, "api", "groups.Join")
+			checkChanges(t, before, writeFiles(t, afterMove, tt.replacements...), tt.want, "api", "groups.Join", "groups.Kind")
 		})
 	}
 	if _, err := incompatibleChanges(before, before, []string{"api", "misspelled"}); err == nil {

@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# The scripts in this directory source this file. The release is the first one in the changelog.
+# The scripts in this directory source this file. The release is the newest one in the changelog.
 # shellcheck source=tools/modules/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../modules/common.sh"
-release=$(sed -En '/^## .* \(([0-9a-f]{8}), .*/ { s//\1/p; q; }' CHANGELOG.md)
-[ -n "$release" ] || die "CHANGELOG.md has no heading of a release"
+heading=$(awk '/^## / && $0 != "## Unreleased" { print; exit }' CHANGELOG.md)
+[[ $heading =~ \(([0-9a-f]{8}),\  ]] || die "CHANGELOG.md: '$heading' must end with (COMMIT, DATE), with 8 digits of the commit"
+release=${BASH_REMATCH[1]}
 
 extract_release() { # DIR [PATH...]
   fetch_history "$release"
