@@ -27,9 +27,9 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // Stop writes the responses that are ready. It also writes, at once, those that [BrokerHandle.Latency]
 // or [BrokerHandle.Bandwidth] would deliver within a second. It waits up to a second for running Observe
 // and Rewrite hooks, but not for a client whose connection is full. That client has another second to
-// read its responses. Stop drops the requests and responses that a hold, a pause or a Delay blocks. When
-// called from a hook, it waits only for the hooks of the responses that it causes, such as that of a
-// waiting fetch.
+// read its responses, unless the cluster is closed first. Stop drops the requests and responses that a
+// hold, a pause or a Delay blocks. When called from a hook, it waits only for the hooks of the
+// responses that it causes, such as that of a waiting fetch.
 //
 // On Linux, a stopped broker keeps other programs from being given its port, unless the test has
 // chosen that port.
