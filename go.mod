@@ -29,8 +29,8 @@ require (
 )
 
 require (
-	github.com/distribution/reference v0.7.0 // indirect
-	github.com/docker/go-connections v0.8.2 // indirect
+	github.com/distribution/reference v0.5.0 // indirect
+	github.com/docker/go-connections v0.4.0 // indirect
 	github.com/go-viper/mapstructure/v2 v2.6.0 // indirect
 	github.com/mattn/go-shellwords v1.0.19 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
