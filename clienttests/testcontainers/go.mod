@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270108143751-ba6ec3704bb9
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270108143751-ba6ec3704bb9
+	github.com/fakekafka/fakekafka v0.0.0-20270108145115-66a61ff067f6
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270108145115-66a61ff067f6
 	github.com/moby/moby/api v1.57.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0
