@@ -5,19 +5,20 @@ import (
 	"cmp"
 	"crypto/sha1"
 	"crypto/x509"
-	"encoding/binary"
+	"slices"
 
 	jks "github.com/pavlo-v-chernykh/keystore-go/v4"
 )
 
 func readJKS(data []byte, r request) (c content, err error) {
-	if !lengthsFit(data) {
-		return c, errDamaged
-	}
-	// Load reads all entries before it checks the password. Java skips that check without one.
 	store := jks.New(jks.WithOrderedAliases(), jks.WithCaseExactAliases())
-	if err := store.Load(bytes.NewReader(data), latin1(r.storePassword)); err != nil && r.storePassword != "" {
-		return c, ErrStorePassword
+	if store.Load(bytes.NewReader(data), latin1(r.storePassword)) != nil {
+		if store.Load(bytes.NewReader(withoutPassword(data)), nil) != nil {
+			return c, errDamaged
+		}
+		if r.storePassword != "" { // without a password, Java does not check the digest
+			return c, ErrStorePassword
+		}
 	}
 	for _, alias := range store.Aliases() {
 		var certs []jks.Certificate
@@ -56,38 +57,10 @@ func latin1(password string) (b []byte) {
 	return b
 }
 
-// lengthsFit reports whether every length and count in a JKS file stays within the file. The library
-// allocates memory for them before it checks anything.
-func lengthsFit(data []byte) bool {
-	ok := true
-	take := func(n uint32) (b []byte) {
-		if ok = ok && uint64(n) <= uint64(len(data)); !ok {
-			return make([]byte, 4)
-		}
-		b, data = data[:n], data[n:]
-		return b
-	}
-	number := func() uint32 { return binary.BigEndian.Uint32(take(4)) }
-	skipText := func() { take(uint32(binary.BigEndian.Uint16(take(2)))) }
-	const keyEntry, certificateEntry = 1, 2
-	take(4) // the magic number
-	version := number()
-	for entries := number(); ok && entries > 0; entries-- {
-		kind, certs := number(), uint32(1)
-		skipText() // the alias
-		take(8)    // the time
-		if kind == keyEntry {
-			take(number())
-			certs = number()
-		} else if kind != certificateEntry {
-			return false
-		}
-		for ; ok && certs > 0; certs-- {
-			if version == 2 {
-				skipText() // the type
-			}
-			take(number())
-		}
-	}
-	return ok && (version == 1 || version == 2) && len(data) >= sha1.Size
+// withoutPassword replaces the digest at the end of a JKS file by the one for an empty password. The
+// library cannot skip its check.
+func withoutPassword(data []byte) []byte {
+	entries := data[:max(0, len(data)-sha1.Size)]
+	digest := sha1.Sum(slices.Concat([]byte("Mighty Aphrodite"), entries)) // the format's fixed salt
+	return slices.Concat(entries, digest[:])
 }
