@@ -12,8 +12,10 @@ import (
 
 func readJKS(data []byte, r request) (c content, err error) {
 	store := jks.New(jks.WithOrderedAliases(), jks.WithCaseExactAliases())
-	if store.Load(bytes.NewReader(data), latin1(r.storePassword)) != nil {
-		if store.Load(bytes.NewReader(withoutPassword(data)), nil) != nil {
+	file := bytes.NewReader(data)
+	if store.Load(file, latin1(r.storePassword)) != nil {
+		read := data[:len(data)-file.Len()] // other bytes may follow the digest
+		if store.Load(bytes.NewReader(withoutPassword(read)), nil) != nil {
 			return c, errDamaged
 		}
 		if r.storePassword != "" { // without a password, Java does not check the digest

@@ -96,6 +96,15 @@ func TestErrors(t *testing.T) {
 	require.ErrorIs(t, err, ErrStorePassword)
 }
 
+// Java ignores what follows the digest, such as a newline that a template has added.
+func TestBytesAfterAJKSStore(t *testing.T) {
+	data := append(read(t, "old.truststore.jks"), '\n')
+	for password, want := range map[string]error{"store-secret": nil, "": nil, "bad-secret": ErrStorePassword} {
+		_, err := Trusted(data, password)
+		require.ErrorIs(t, err, want, "password %q", password)
+	}
+}
+
 // A damaged length must not make the library allocate gigabytes.
 func TestDamagedStores(t *testing.T) {
 	data := read(t, "old.keystore.jks")
