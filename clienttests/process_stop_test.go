@@ -55,7 +55,7 @@ func awaitWaitingJoins(t testing.TB, g *fakekafka.Group, n int) {
 
 // startForStop has a limit that no test here reaches, so that only the stop can end a wait.
 func startForStop(t testing.TB) *fakekafka.Cluster {
-	return fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.NoProcessErrors(), fakekafka.WaitLimit(5*time.Minute))
+	return fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.WaitLimit(5*time.Minute))
 }
 
 // requireReleased fails unless the stop has ended a join. A timeout could have ended it too.
@@ -212,7 +212,7 @@ func TestCleanupLiftsDelays(t *testing.T) {
 		inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 			rule := k.On(fakekafka.Produce).Delay(time.Minute)
 			failures = faketb.Run(t, func(tb testing.TB) {
-				app := k.Scope(tb, fakekafka.NoProcessErrors()).Go("writer", writesAtStop)
+				app := k.Scope(tb).Go("writer", writesAtStop)
 				rule.AwaitCount(t, 1)
 				end(app)
 			})

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -38,14 +37,17 @@ type App struct {
 	restarts atomic.Int64 // calls of Restart
 
 	endedWaits atomic.Bool // it has failed the test, and ended its Await calls
+	cleaningUp atomic.Bool // stopAtEnd was called
 }
 
-// Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
-// restarted after a backoff that grows from 1 ms to 1 s. If it returns nil, it is finished.
-// A panic in run fails the test and ends its Await calls. The application is stopped when the test
-// ends. Once the test function has returned, errors are ignored and nothing is restarted. Use
-// [NoProcessErrors] to make an error fail the test instead. An error or a panic counts from the
-// moment that run ends, even if a stop or a crash follows at once.
+// Go runs an application on a goroutine, as a supervised process. If run returns nil, it is finished.
+// An error or a panic fails the test and ends its Await calls. It counts from the moment that run
+// ends, even if a stop or a crash follows at once. With [RestartOnError], and in a cluster from [New],
+// an error causes a restart instead.
+//
+// The application is stopped when the test ends. After a stop, run must return nil or a cancellation:
+// an error that wraps [context.Canceled], or whose text ends with "context canceled". If semicolons or
+// newlines divide the text, as with [errors.Join], each part must name the cancellation.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
 // knows all clients that use them by name, in place of their client.id: in [Group.Member],
@@ -65,14 +67,14 @@ func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) erro
 
 // Exec is [Cluster.Go] for a child process. command returns a new, unstarted command for each
 // incarnation. Its environment also gets KAFKA_BOOTSTRAP_SERVERS, the incarnation's addresses
-// separated by commas, and SCHEMA_REGISTRY_URL if the cluster has a schema registry. A child that
-// exits with a nonzero status is restarted, and the end of its output is logged unless the command
-// sets Stdout and Stderr.
+// separated by commas, and SCHEMA_REGISTRY_URL if the cluster has a schema registry. A nonzero
+// exit status is an error, unless the signal to stop has caused it. The error includes the end of the
+// output, unless the command sets Stdout and Stderr.
 //
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the
-// child and the death of the test binary. Exec does not work with [InMemoryNetwork] or the build tag
-// faketime.
+// child and the death of the test binary. Canceling the context of [exec.CommandContext] stops the
+// application too. Exec does not work with [InMemoryNetwork] or the build tag faketime.
 //
 // On Windows, Stop sends a console break, which Go reports as [os.Interrupt]. It kills the group
 // 2 s later, or at once if the test shares no console with it. That kill does not fail the test.
@@ -111,7 +113,6 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 	}
 	a := &App{k: k, name: name, run: &run}
 	test := k.core.TestContext(nil) // a cleanup can start a process too
-	var cleaningUp atomic.Bool
 	a.s = supervisor.New(supervisor.Config{
 		StopLimit:   k.core.Options.WaitLimit,
 		Limit:       k.core.Options.Limit,
@@ -119,9 +120,11 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		Fail:        a.fail,
 		Describe:    a.describe,
 		ErrorsFail:  k.errorsFail,
-		Closing:     k.isClosing,
+		Closing:     k.isAborting,
 		SlowCleanup: a.logSlowCleanup,
-		Ending:      func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
+		Ending: func() bool {
+			return test.Err() != nil || a.cleaningUp.Load() || k.core.Backend.CheckOpen() != nil
+		},
 		AwaitRestart: func(ctx context.Context) bool {
 			h := k.core.Options.Harness
 			return h != nil && h.AwaitRestart != nil && h.AwaitRestart(ctx, name)
@@ -139,24 +142,27 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		},
 	})
 	if k.reportError(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
-		crash := a.crashAtClose
-		if k.core.Prefix != "" { // Close crashes only the processes outside scopes by itself
-			concurrent.Append(k.core.OnClose, &crash)
-		}
+		concurrent.Append(&k.apps.ofTest, a)
 		k.tb.Cleanup(func() {
 			k.helper.Helper()
-			defer concurrent.Remove(k.core.OnClose, &crash)
-			cleaningUp.Store(true)
-			if p := a.Process(); p != nil {
-				p.link.BeginCleanup()
-			}
-			_ = a.Stop()
+			defer concurrent.Remove(&k.apps.ofTest, a)
+			a.stopAtEnd()
 			if bubble.Active() { // a bubble panics if it ends before its goroutines
 				a.s.AwaitCrashed(bubble.DrainTime)
 			}
 		})
 	}
 	return a
+}
+
+// stopAtEnd stops the application because its test has ended, or has closed the cluster.
+func (a *App) stopAtEnd() {
+	a.k.helper.Helper()
+	a.cleaningUp.Store(true)
+	if p := a.Process(); p != nil {
+		p.link.BeginCleanup()
+	}
+	_ = a.Stop()
 }
 
 func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
@@ -192,10 +198,11 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 			}
 			return (*a.run)(ctx, p)
 		},
-		Drain:    p.drain,
-		CutOff:   p.cutOff,
-		Returned: p.link.Returned,
-		Replaced: p.link.Replaced,
+		AnnounceStop: p.link.AnnounceStop,
+		Drain:        p.drain,
+		CutOff:       p.cutOff,
+		Returned:     p.link.Returned,
+		Replaced:     p.link.Replaced,
 	}, nil
 }
 
@@ -232,9 +239,8 @@ func (a *App) fail(err error) {
 		failure := &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
 		err = symptom.Attach(err, symptom.Symptom{Detail: failure})
 	}
-	if errors.As(err, new(supervisor.ShutdownError)) {
-		err = fmt.Errorf("%w\n    the process failed during its shutdown, where NoProcessErrors accepts only "+
-			"a cancellation or the signal to stop", err)
+	if advice := k.adviceOnError(err); advice != "" {
+		err = fmt.Errorf("%w\n    %s", err, advice)
 	}
 	k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
 }
@@ -255,6 +261,9 @@ func (a *App) Stop() error {
 // The application stays down until [App.Restart]. Its members and open transactions remain until
 // then, until they time out, or until [Process.Expire]. Its ports stay reserved while the function
 // runs.
+//
+// A crash cuts off only the addresses of the [Process]. It fails the test if a function of [Cluster.Go]
+// has never used them, and a consumer has connected to the cluster's address since its start.
 func (a *App) Crash() {
 	a.k.catchUp()
 	_ = a.withReplica(func(a *App) error {
@@ -286,12 +295,12 @@ func (a *App) Restart() error {
 func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 
 // Err returns the most recent error that the application returned or that kept it from starting.
-// Errors after a crash are ignored. So is [context.Canceled] after Stop, unless it is joined with
-// another error. Errors after the end of the test are ignored too, except with [NoProcessErrors].
+// It ignores a cancellation after a stop, and any error after a crash. With [RestartOnError], it also
+// ignores errors after the end of the test.
 func (a *App) Err() error { return a.s.Err() }
 
-// Exited waits until the application has returned nil or the test has stopped or crashed it. With
-// [NoProcessErrors], it returns an error if the application has failed, also during its stop.
+// Exited waits until the application has returned nil or the test has stopped or crashed it. It
+// returns an error if the application cannot start, or if its error has failed the test.
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
@@ -321,49 +330,4 @@ func (a *App) exited(ctx context.Context) error {
 func (a *App) AwaitExit(tb testing.TB) {
 	tb.Helper()
 	a.k.await(tb, "", a.Exited)
-}
-
-// apps holds the applications of a cluster by name.
-type apps struct {
-	mu      sync.Mutex
-	byName  map[string]*App
-	closing atomic.Bool // the cluster's Close is crashing them
-}
-
-func (r *apps) register(a *App) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if other := r.byName[a.name]; other != nil && other != a && !concurrent.Closed(other.s.Done()) {
-		return errors.New("a process of this name is already running; give each instance its own name")
-	}
-	if r.byName == nil {
-		r.byName = map[string]*App{}
-	}
-	r.byName[a.name] = a
-	return nil
-}
-
-// named returns the latest application with a name, or nil.
-func (r *apps) named(name string) *App {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.byName[name]
-}
-
-func (r *apps) has(name string) bool { return r.named(name) != nil }
-
-// isClosing reports whether Close was called on the cluster, or on the cluster of the scope.
-func (k *Cluster) isClosing() bool {
-	return k.apps.closing.Load() || (k.parent != nil && k.parent.isClosing())
-}
-
-func (r *apps) crashAll() {
-	r.closing.Store(true)
-	var wg sync.WaitGroup
-	r.mu.Lock()
-	for _, a := range r.byName {
-		wg.Go(a.crashAtClose)
-	}
-	r.mu.Unlock()
-	wg.Wait()
 }

@@ -22,7 +22,7 @@ func TestStopIgnoresContextCause(t *testing.T) {
 	require.NoError(t, app.Err())
 }
 
-func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
+func TestEndOfTestCausesNoRestartOrFailureWithRestartOnError(t *testing.T) {
 	type appFunc = func(context.Context, *fakekafka.Process) error
 	for name, newApp := range map[string]func(tb testing.TB, closed <-chan struct{}) appFunc{
 		"uses the test's context": func(tb testing.TB, _ <-chan struct{}) appFunc {
@@ -43,9 +43,9 @@ func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
 				withAppCluster(t, func(t *testing.T, k *fakekafka.Cluster) {
 					tb, closed := faketb.New(t), make(chan struct{})
 					if scoped {
-						k = k.Scope(tb)
+						k = k.Scope(tb, fakekafka.RestartOnError())
 					} else {
-						k = fakekafka.Start(tb, fakekafka.InMemoryNetwork())
+						k = fakekafka.Start(tb, fakekafka.InMemoryNetwork(), fakekafka.RestartOnError())
 					}
 					app := k.Go("worker", newApp(tb, closed))
 					tb.Cleanup(func() { close(closed); time.Sleep(time.Minute) })
@@ -62,7 +62,7 @@ func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
 func TestEndOfTestCancelsAPendingRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tb := faketb.New(t)
-		app := fakekafka.Start(tb, fakekafka.InMemoryNetwork()).Go("worker", func(context.Context, *fakekafka.Process) error {
+		app := fakekafka.Start(tb, fakekafka.InMemoryNetwork(), fakekafka.RestartOnError()).Go("worker", func(context.Context, *fakekafka.Process) error {
 			return errors.New("before the end")
 		})
 		synctest.Wait()
@@ -103,19 +103,5 @@ func TestAppStartedInACleanupIsRestarted(t *testing.T) {
 			app.AwaitExit(t)
 			require.Equal(t, 2, app.Process().Incarnation())
 		})
-	})
-}
-
-func TestCloseEndsTheAppsOfScopes(t *testing.T) {
-	withAppCluster(t, func(t *testing.T, k *fakekafka.Cluster) {
-		tb := faketb.New(t)
-		app := k.Scope(tb).Go("worker", func(_ context.Context, p *fakekafka.Process) error {
-			<-p.Context().Done() // like a client that cannot leave its group without a broker
-			return errors.New("no broker")
-		})
-		k.Close()
-		time.Sleep(time.Minute)
-		require.Empty(t, tb.End())
-		require.Equal(t, 1, app.Process().Incarnation())
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -39,7 +40,7 @@ func (l errorList) Unwrap() error {
 	return l[1:]
 }
 
-func TestNoProcessErrors(t *testing.T) {
+func TestErrorOfAProcessFailsTheTest(t *testing.T) {
 	t.Parallel()
 	errFlush := errors.New("flush failed")
 	flush := untilStopped(func(context.Context) error { return errFlush })
@@ -83,14 +84,15 @@ func TestNoProcessErrors(t *testing.T) {
 		}, run, "", 2},
 	} {
 		for where, start := range map[string]func(*testing.T, testing.TB) *fk.Cluster{
-			"cluster": func(_ *testing.T, tb testing.TB) *fk.Cluster {
-				return fk.Start(tb, fk.InMemoryNetwork(), fk.NoProcessErrors())
+			"cluster": func(_ *testing.T, tb testing.TB) *fk.Cluster { return fk.Start(tb, fk.InMemoryNetwork()) },
+			"scope of a cluster from New": func(t *testing.T, tb testing.TB) *fk.Cluster {
+				shared, err := fk.New(fk.InMemoryNetwork())
+				require.NoError(t, err)
+				t.Cleanup(shared.Close)
+				return shared.Scope(tb)
 			},
-			"scope": func(t *testing.T, tb testing.TB) *fk.Cluster {
-				return fk.Start(t, fk.InMemoryNetwork()).Scope(tb, fk.NoProcessErrors())
-			},
-			"scope of such a cluster": func(t *testing.T, tb testing.TB) *fk.Cluster {
-				return fk.Start(t, fk.InMemoryNetwork(), fk.NoProcessErrors()).Scope(tb)
+			"scope that undoes RestartOnError": func(t *testing.T, tb testing.TB) *fk.Cluster {
+				return fk.Start(t, fk.InMemoryNetwork(), fk.RestartOnError()).Scope(tb, fk.NoProcessErrors())
 			},
 		} {
 			t.Run(name+"/"+where, func(t *testing.T) {
@@ -116,10 +118,10 @@ func TestNoProcessErrors(t *testing.T) {
 	}
 }
 
-func TestNoProcessErrorsAcceptsTheEndOfTheTestsContext(t *testing.T) {
+func TestProcessMayReturnTheEndOfTheTestsContext(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		fk.Start(t, fk.InMemoryNetwork(), fk.NoProcessErrors()).Go("worker", func(context.Context, *fk.Process) error {
+		fk.Start(t, fk.InMemoryNetwork()).Go("worker", func(context.Context, *fk.Process) error {
 			<-t.Context().Done()
 			return t.Context().Err()
 		})
@@ -127,20 +129,42 @@ func TestNoProcessErrorsAcceptsTheEndOfTheTestsContext(t *testing.T) {
 	})
 }
 
-func TestNoProcessErrorsOfAScopeLeavesOthersAlone(t *testing.T) {
+func TestRestartOnError(t *testing.T) {
 	t.Parallel()
-	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		k.Scope(t, fk.NoProcessErrors())
-		app := k.Scope(t).Go("worker", returning(errors.New("bad state")))
-		time.Sleep(time.Second)
-		require.Greater(t, app.Process().Incarnation(), 1)
-	})
+	for name, start := range map[string]func(*testing.T) *fk.Cluster{
+		"cluster":                 func(t *testing.T) *fk.Cluster { return fk.Start(t, fk.InMemoryNetwork(), fk.RestartOnError()) },
+		"scope":                   func(t *testing.T) *fk.Cluster { return fk.Start(t, fk.InMemoryNetwork()).Scope(t, fk.RestartOnError()) },
+		"scope of such a cluster": func(t *testing.T) *fk.Cluster { return fk.Start(t, fk.InMemoryNetwork(), fk.RestartOnError()).Scope(t) },
+		"neighbor of a scope with NoProcessErrors": func(t *testing.T) *fk.Cluster {
+			k := fk.Start(t, fk.InMemoryNetwork(), fk.RestartOnError())
+			k.Scope(t, fk.NoProcessErrors())
+			return k.Scope(t)
+		},
+		"cluster from New": func(t *testing.T) *fk.Cluster {
+			k, err := fk.New(fk.InMemoryNetwork())
+			require.NoError(t, err)
+			t.Cleanup(k.Close)
+			return k
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k := start(t)
+				app := k.Go("worker", failingTwice)
+				flusher := k.Go("flusher", untilStopped(func(context.Context) error { return errDiskFull }))
+				time.Sleep(time.Second)
+				require.Equal(t, 3, app.Process().Incarnation())
+				require.NoError(t, flusher.Stop())
+				require.Equal(t, errDiskFull, flusher.Err())
+			})
+		})
+	}
 }
 
 func TestProcessErrorEndsTheAwaitCalls(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		k := fk.Start(faketb.New(t), fk.InMemoryNetwork(), fk.Topic("o", 1), fk.NoProcessErrors())
+		k := fk.Start(faketb.New(t), fk.InMemoryNetwork(), fk.Topic("o", 1))
 		k.Go("worker", func(context.Context, *fk.Process) error { time.Sleep(time.Second); return errors.New("bad state") })
 		began := time.Now()
 		text := failure(t, func(tb testing.TB) { k.Topic("o").AwaitCount(tb, 1) })
@@ -179,6 +203,7 @@ const failedTwice = `    process "worker" has failed 2 times, most recently with
 
 func TestFailedWaitNamesAFailedProcessFirst(t *testing.T) {
 	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		core.Of(c.k).Options.OnError = core.Restart
 		c.k.Go("worker", failingTwice)
 		_, err := c.run()
 		require.True(t, strings.HasPrefix(err.Error(), c.first), err)
@@ -213,7 +238,7 @@ func TestFailedAssertionNamesAFailedProcessFirst(t *testing.T) {
 			text := failure(t, assertion)
 			require.True(t, strings.HasPrefix(text, firstLines[name]+"\n"+failedTwice), text)
 		}
-	}, fk.Topic("o", 1))
+	}, fk.Topic("o", 1), fk.RestartOnError())
 }
 
 func TestProcessesThatAFailureNames(t *testing.T) {
@@ -259,26 +284,27 @@ func TestProcessesThatAFailureNames(t *testing.T) {
 				} else {
 					require.Equal(t, "    "+c.want, secondLine(text))
 				}
-			})
+			}, fk.RestartOnError())
 		})
 	}
 }
 
-func TestFailureAtShutdownNamesTheOption(t *testing.T) {
+func TestErrorOfAProcessNamesItsRemedy(t *testing.T) {
 	t.Parallel()
-	const first = `fakekafka: process "worker": flush failed`
-	const note = "\n    the process failed during its shutdown, where NoProcessErrors accepts only a cancellation or the signal to stop"
-	errFlush := errors.New("flush failed")
+	const option = "start the cluster or scope with fakekafka.RestartOnError()"
 	for want, run := range map[string]service{
-		first:        returning(errFlush),
-		first + note: untilStopped(func(context.Context) error { return errFlush }),
+		"disk full\n    if the service relies on a restart after this error, " + option: returning(errDiskFull),
+		"disk full\n    the process failed during its shutdown, where only a cancellation or the signal to stop is accepted; " +
+			"if the test expects this error, " + option: untilStopped(func(context.Context) error { return errDiskFull }),
+		"context canceled\n    the process was not told to stop; " +
+			"if the test has canceled a context of its own, run the service with the ctx of Go instead": returning(context.Canceled),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			tb := faketb.New(t)
-			app := fk.Start(tb, fk.InMemoryNetwork(), fk.NoProcessErrors()).Go("worker", run)
+			app := fk.Start(tb, fk.InMemoryNetwork()).Go("worker", run)
 			synctest.Wait()
-			require.Equal(t, want, strings.TrimSpace(tb.End()))
-			require.Equal(t, errFlush, app.Err())
+			require.Equal(t, `fakekafka: process "worker": `+want, strings.TrimSpace(tb.End()))
+			require.EqualError(t, app.Err(), strings.Split(want, "\n")[0])
 		})
 	}
 }

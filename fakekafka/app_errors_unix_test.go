@@ -24,53 +24,93 @@ func (c expiring) Err() error {
 	return nil
 }
 
-// A deferred cancel runs before the end of the test can be detected.
-func TestNoProcessErrorsWithACommandsOwnContext(t *testing.T) {
+func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 	t.Parallel()
+	const shutdown = "sleep 0.1; echo stopped >&4; "
 	for name, c := range map[string]struct {
-		trap             string // if set, the context sends SIGTERM
-		early, isTimeout bool
-		want, unchecked  string
+		trap      string
+		ownCancel bool // it sends SIGUSR1, which is then the only signal that the child handles
+		want      string
 	}{
-		"killed":           {unchecked: "has ended it without a shutdown"},
-		"before its start": {early: true, unchecked: "canceled before it started"},
-		"exits cleanly":    {trap: "exit 0"},
-		"exits like a JVM": {trap: "exit 143"},
-		"fails":            {trap: "exit 3", want: "exit status 3"},
-		"aborts":           {trap: "ulimit -c 0; kill -ABRT $$", want: "signal: abort"},
-		"timeout":          {isTimeout: true, want: "signal: killed"},
+		"exits cleanly":              {trap: shutdown + "exit 0"},
+		"exits like a JVM":           {trap: shutdown + "exit 143"},
+		"fails":                      {trap: shutdown + "exit 3", want: "exit status 3"},
+		"aborts":                     {trap: shutdown + "ulimit -c 0; kill -ABRT $$", want: "signal: abort"},
+		"own Cancel, exits cleanly":  {trap: shutdown + "exit 0", ownCancel: true},
+		"own Cancel, dies of signal": {trap: shutdown + "kill -KILL $$", ownCancel: true},
+		"own Cancel, fails":          {trap: shutdown + "exit 3", ownCancel: true, want: "exit status 3"},
+		"own Cancel, aborts":         {trap: shutdown + "ulimit -c 0; kill -ABRT $$", ownCancel: true, want: "signal: abort"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			tb, terminal := faketb.New(t), newTerminal(t)
-			ctx, cancel := context.WithCancel(t.Context())
-			defer cancel()
-			if c.isTimeout {
-				ctx = expiring{ctx}
-			}
-			if c.early {
-				cancel()
-			}
-			app := fk.Start(tb, fk.NoProcessErrors()).Exec("worker", func(*fk.Process) *exec.Cmd {
-				cmd := exec.CommandContext(ctx, "sh", "-c", `trap "$0" TERM; echo ready >&4; while :; do sleep 0.02; done`, c.trap)
-				if c.trap != "" {
-					cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-				}
-				return terminal.connect(cmd)
-			})
-			if !c.early {
+		for when, atEnd := range map[string]bool{"during the test": false, "at its end": true} {
+			t.Run(name+"/"+when, func(t *testing.T) {
+				t.Parallel()
+				tb, terminal := faketb.New(t), newTerminal(t)
+				ctx, cancel := context.WithCancel(tb.Context())
+				defer cancel()
+				k := fk.Start(tb)
+				app := k.Exec("worker", func(*fk.Process) *exec.Cmd {
+					signals := map[bool]string{false: "TERM", true: "USR1"}[c.ownCancel]
+					ignored := map[bool]string{true: "trap '' TERM; "}[c.ownCancel && atEnd] // the end of the test sends it too
+					cmd := exec.CommandContext(ctx, "sh", "-c", ignored+`trap "$0" $1; echo ready >&4; while :; do sleep 0.02; done`, c.trap, signals)
+					if c.ownCancel {
+						cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGUSR1) }
+					}
+					return terminal.connect(cmd)
+				})
 				terminal.line()
-			}
-			cancel()
-			err := app.Exited(t.Context())
-			require.ErrorContains(t, err, "did not finish")
-			if c.want != "" {
-				require.Contains(t, tb.End(), c.want)
-				return
-			}
-			require.ErrorContains(t, err, "the test has canceled the context of its command")
-			requireUnchecked(t, tb, c.unchecked)
-			require.NoError(t, app.Err())
-			require.Equal(t, 1, app.Process().Incarnation())
-		})
+				if !atEnd {
+					cancel()
+					require.Equal(t, c.want != "", app.Exited(t.Context()) != nil)
+					require.Contains(t, k.Timeline(), "was told to stop, because the context of its command was canceled")
+				}
+				failures := tb.End()
+				require.Equal(t, "stopped", terminal.line())
+				require.Equal(t, 1, app.Process().Incarnation())
+				if c.want != "" {
+					require.Contains(t, failures, c.want)
+					require.Contains(t, failures, "failed during its shutdown")
+					return
+				}
+				require.Empty(t, failures)
+				require.NoError(t, app.Err())
+			})
+		}
 	}
+}
+
+// A deferred cancel can run before the child has started.
+func TestCancelBeforeTheStartOfACommandIsAStop(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	k.Exec("worker", func(*fk.Process) *exec.Cmd { return exec.CommandContext(ctx, "true") }).AwaitExit(t)
+	text := timeoutMessage(t, func(ctx context.Context) error { return k.Group("g").Stable(ctx, 1) })
+	require.Contains(t, text, `process "worker" was stopped, because the context of its command was canceled`)
+}
+
+func TestDeadlineOfACommandFailsTheTest(t *testing.T) {
+	t.Parallel()
+	tb, terminal := faketb.New(t), newTerminal(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	app := fk.Start(tb).Exec("worker", func(*fk.Process) *exec.Cmd {
+		return terminal.connect(exec.CommandContext(expiring{ctx}, "sh", "-c", `echo ready >&4; read _ <&3`))
+	})
+	terminal.line()
+	cancel()
+	require.Error(t, app.Exited(t.Context()))
+	require.Contains(t, tb.End(), "signal: killed")
+}
+
+func TestCrashRestartsACommandThatHasTheContextOfItsProcess(t *testing.T) {
+	t.Parallel()
+	terminal := newTerminal(t)
+	app := fk.Start(t).Exec("worker", func(p *fk.Process) *exec.Cmd {
+		return terminal.connect(exec.CommandContext(p.Context(), "sh", "-c", `echo ready >&4; read _ <&3`))
+	})
+	terminal.line()
+	app.Process().Crash()
+	terminal.line()
+	require.Equal(t, 2, app.Process().Incarnation())
 }

@@ -92,7 +92,8 @@ func TestStopWaitsForTheWorkerBehindAScript(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newTerminal(t)
-			app := fakekafka.Start(t, fakekafka.WaitLimit(time.Minute)).Exec("worker", c.script(wrapper, worker))
+			k := fakekafka.Start(t, fakekafka.WaitLimit(time.Minute), fakekafka.RestartOnError()) // one script fails on SIGTERM
+			app := k.Exec("worker", c.script(wrapper, worker))
 			require.Equal(t, "ready", c.line())
 			stopped := make(chan error)
 			go func() { stopped <- app.Stop() }()
@@ -145,7 +146,7 @@ func TestNoWorkerSurvivesIntoTheNextIncarnation(t *testing.T) {
 		`sh -c "$0" & read _ <&3; exit 1`: func(_ *fakekafka.App, c *terminal) { fmt.Fprintln(c.in) },
 	} {
 		c := newTerminal(t)
-		app := fakekafka.Start(t).Exec("worker", func(p *fakekafka.Process) *exec.Cmd {
+		app := fakekafka.Start(t, fakekafka.RestartOnError()).Exec("worker", func(p *fakekafka.Process) *exec.Cmd {
 			if p.Incarnation() > 1 {
 				return exec.Command("true")
 			}
@@ -243,14 +244,14 @@ func TestGroupDiesWithTheTestBinary(t *testing.T) {
 	}
 }
 
-func TestEndOfTestDoesNotFailChild(t *testing.T) {
+func TestEndOfTestDoesNotFailChildWithRestartOnError(t *testing.T) {
 	t.Parallel()
 	for script, usesContext := range map[string]bool{
 		`echo ready >&4; read _ <&3`:                                       true,
 		`trap 'exit 1' TERM; echo ready >&4; while :; do sleep 0.05; done`: false,
 	} {
 		tb, c := faketb.New(t), newTerminal(t)
-		app := fakekafka.Start(tb).Exec("worker", func(p *fakekafka.Process) *exec.Cmd {
+		app := fakekafka.Start(tb, fakekafka.RestartOnError()).Exec("worker", func(p *fakekafka.Process) *exec.Cmd {
 			if usesContext {
 				return c.connect(exec.CommandContext(tb.Context(), "sh", "-c", script))
 			}
@@ -267,17 +268,18 @@ func TestEndOfTestDoesNotFailChild(t *testing.T) {
 	}
 }
 
-func TestCanceledCommandDoesNotFailTest(t *testing.T) {
+func TestChildThatIgnoresTheCancelOfItsCommandIsStuck(t *testing.T) {
 	t.Parallel()
-	c := newTerminal(t)
+	tb, c := faketb.New(t), newTerminal(t)
 	ctx, cancel := context.WithCancel(t.Context())
-	app := fakekafka.Start(t).Exec("worker", func(*fakekafka.Process) *exec.Cmd {
-		return c.connect(exec.CommandContext(ctx, "sh", "-c", stubbornWorker))
+	fakekafka.Start(tb, fakekafka.WaitLimit(100*time.Millisecond)).Exec("worker", func(*fakekafka.Process) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, "sh", "-c", `trap 'echo ignored >&4' TERM; echo ready >&4; while :; do sleep 0.02; done`)
+		return c.connect(cmd)
 	})
 	c.line()
 	cancel()
-	app.AwaitExit(t)
-	require.ErrorIs(t, app.Err(), context.Canceled)
+	require.Equal(t, "ignored", c.line())
+	require.Regexp(t, "the process is stuck: .* to kill the child, use Crash", tb.End())
 }
 
 func TestMissingProgramFailsATestThatEndsAtOnce(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,68 +15,6 @@ import (
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
-
-// opaqueError wraps an error without showing its text.
-type opaqueError struct{ cause error }
-
-func (opaqueError) Error() string   { return "the consumer has ended" }
-func (e opaqueError) Unwrap() error { return e.cause }
-
-// codedError is an opaqueError that also has its own comparison.
-type codedError struct{ opaqueError }
-
-func (codedError) Is(target error) bool { return target == errPolling }
-
-// kindError is one failure with a category, which errors.Is finds too.
-type kindError struct{ kind, cause error }
-
-func (e kindError) Error() string   { return e.kind.Error() + ": " + e.cause.Error() }
-func (e kindError) Unwrap() []error { return []error{e.kind, e.cause} }
-
-// markedError is a kindError that does not show its kind.
-type markedError struct{ kindError }
-
-func (e markedError) Error() string { return e.cause.Error() }
-
-// fieldsError is a kindError that prints other fields too.
-type fieldsError struct{ kindError }
-
-func (e fieldsError) Error() string {
-	return fmt.Sprintf("%v (topic a, partition 1): %v", e.kind, e.cause)
-}
-
-// commaList is a list of two failures.
-type commaList []error
-
-func (l commaList) Error() string   { return fmt.Sprintf("db: %v, consumer: %v", l[0], l[1]) }
-func (l commaList) Unwrap() []error { return l }
-
-// causeList is one failure, followed by its cause.
-type causeList []error
-
-func (l causeList) Error() string   { return fmt.Sprintf("%v: %v", l[0], l[1]) }
-func (l causeList) Unwrap() []error { return l }
-
-// formattedList prints its elements with the format that is its first element.
-type formattedList []error
-
-func (l formattedList) Unwrap() []error { return l[1:] }
-func (l formattedList) Error() string {
-	text := l[0].Error()
-	for _, err := range l[1:] {
-		text = strings.Replace(text, "%v", err.Error(), 1)
-	}
-	return text
-}
-
-// varyingError has another text in each call, like an error that prints the entries of a map.
-type varyingError struct{ calls atomic.Int32 }
-
-func (e *varyingError) Error() string { return fmt.Sprintf("disk full (%d)", e.calls.Add(1)) }
-
-type statusError struct{ text string }
-
-func (e *statusError) Error() string { return e.text }
 
 var (
 	errDiskFull = errors.New("disk full")
@@ -89,8 +26,6 @@ type instanceEnd struct {
 	result func(canceled context.Context) error
 	want   string // a part of the error, or "" if the end is no failure
 	panics bool
-	// NoProcessErrors rejects such a cancellation after a stop, because it could hide an error.
-	isAmbiguous bool
 }
 
 var instanceEnds = map[string]instanceEnd{
@@ -99,88 +34,11 @@ var instanceEnds = map[string]instanceEnd{
 	"wrapped cancellation": {result: func(ctx context.Context) error {
 		return fmt.Errorf("polling: %w", context.Cause(ctx))
 	}},
-	"two cancellations": {result: func(ctx context.Context) error { return errors.Join(ctx.Err(), context.Cause(ctx)) }},
-	"opaque cancellation": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return errors.Join(opaqueError{fmt.Errorf("polling: %w", ctx.Err())})
-	}},
-	"cancellation with a label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%w: %w", errPolling, ctx.Err())
-	}},
-	"cancellation before a label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%w (%w)", errors.Join(ctx.Err(), ctx.Err()), errPolling)
-	}},
-	"cancellation with a code": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return codedError{opaqueError{codedError{opaqueError{fmt.Errorf("polling: %w", ctx.Err())}}}}
-	}},
-	"cancellation beside a nil pointer": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%w: %w", (*statusError)(nil), ctx.Err())
-	}},
-	"cancellation with a kind": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return kindError{errPolling, ctx.Err()}
-	}},
-	"cancellation with a mark": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return markedError{kindError{errPolling, ctx.Err()}}
-	}},
-	"cancellation with fields": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fieldsError{kindError{errPolling, ctx.Err()}}
-	}},
-	"cancellation with other semicolons": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("stopping; %w: query %q: %w (topic=a; group=b)", errPolling, "SELECT 1;", ctx.Err())
-	}},
-	"cancellation with a repeated label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("stopped polling; %w: %w; polling has ended", errPolling, ctx.Err())
-	}},
-	"cancellation that repeats its label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%w (%w)", fmt.Errorf("polling; stopped: %w", ctx.Err()), errPolling)
-	}},
-	"repeated cancellation with a label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%v\n%w: %w", ctx.Err(), errPolling, ctx.Err())
-	}},
-	"cancellation with an empty label": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("stopping; %w%w", errors.New(""), ctx.Err())
-	}},
-	"cancellation after an unpaired quote": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf(`item 27": %w: query %q: %w`, errPolling, "SELECT 1;", ctx.Err())
-	}},
-	"cancellation after a quotation without a space": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return fmt.Errorf("%w: query%q: %w", errPolling, "a;b", ctx.Err())
-	}},
-	"cancellation as a cause in a slice": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return causeList{errPolling, ctx.Err()}
-	}},
-	"cancellation as a named cause in a slice": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return formattedList{errors.New("%v: caused by %v"), errPolling, ctx.Err()}
-	}},
-	"chained cancellations": {isAmbiguous: true, result: func(ctx context.Context) error {
-		return errorList{fmt.Errorf("%w: reader", ctx.Err()), fmt.Errorf("%w: writer", ctx.Err())}
-	}},
+	"two cancellations":         {result: func(ctx context.Context) error { return errors.Join(ctx.Err(), context.Cause(ctx)) }},
+	"cancellation with a label": {result: func(ctx context.Context) error { return fmt.Errorf("%w: %w", errPolling, ctx.Err()) }},
 
-	"error chained with a list": {want: "disk full", result: func(ctx context.Context) error {
-		return errorList{errDiskFull, errors.Join(ctx.Err())}
-	}},
-	"error before a comma": {want: "disk full", result: func(ctx context.Context) error {
-		return commaList{errDiskFull, ctx.Err()}
-	}},
-	"joined error with a varying text": {want: "disk full", result: func(ctx context.Context) error {
-		return errors.Join(new(varyingError), ctx.Err())
-	}},
-	"error with a place in a slice": {want: "disk full", result: func(ctx context.Context) error {
-		return formattedList{errors.New("%v: in db, %v: in consumer"), errDiskFull, ctx.Err()}
-	}},
-	"error in brackets in a slice": {want: "disk full", result: func(ctx context.Context) error {
-		return formattedList{errors.New("[%v: worker 0] [%v: worker 1]"), errDiskFull, ctx.Err()}
-	}},
-	"labeled error in a slice": {want: "disk full", result: func(ctx context.Context) error {
-		return formattedList{errors.New("%v: %v, %v"), errPolling, errDiskFull, ctx.Err()}
-	}},
-	"error before a quotation without a space": {want: "disk full", result: func(ctx context.Context) error {
-		return fmt.Errorf("%w in file%q; topic %q: %w", errDiskFull, "dir/", "o", ctx.Err())
-	}},
-	"quoted error": {want: "disk full", result: func(ctx context.Context) error {
-		return fmt.Errorf(`flush: "%w"; poll: "%w"`, errDiskFull, ctx.Err())
-	}},
-	"repeated error": {want: "disk full", result: func(ctx context.Context) error {
-		return fmt.Errorf("%v: flush: %w; poll: %w", errDiskFull, errDiskFull, ctx.Err())
+	"error after a wrapped cancellation": {want: "disk full", result: func(ctx context.Context) error {
+		return fmt.Errorf("%w; flush: %v", ctx.Err(), errDiskFull)
 	}},
 	"listed error": {want: "disk full", result: func(ctx context.Context) error {
 		return fmt.Errorf("flush: %w; poll: %w", errDiskFull, ctx.Err())
@@ -203,8 +61,8 @@ type endingTest struct {
 
 // An instanceStop is a call that stops an instance.
 type instanceStop struct {
-	call                                 func(endingTest)
-	crashes, restarts, closes, endsATest bool
+	call                         func(endingTest)
+	crashes, restarts, endsATest bool
 }
 
 var instanceStops = map[string]instanceStop{
@@ -213,13 +71,13 @@ var instanceStops = map[string]instanceStop{
 	"end of the test": {call: func(e endingTest) { e.tb.End() }, endsATest: true},
 	"Crash":           {call: func(e endingTest) { e.app.Crash() }, crashes: true},
 	"Process.Crash":   {call: func(e endingTest) { e.first.Crash(); synctest.Wait() }, crashes: true, restarts: true},
-	"Close":           {call: func(e endingTest) { e.k.Close() }, crashes: true, closes: true},
+	"Close":           {call: func(e endingTest) { e.k.Close() }, endsATest: true},
 }
 
 func startEndingTest(t *testing.T, strict bool, first func(context.Context) error) endingTest {
 	e, opts := endingTest{tb: faketb.New(t)}, []fk.Option{fk.InMemoryNetwork()}
-	if strict {
-		opts = append(opts, fk.NoProcessErrors())
+	if !strict {
+		opts = append(opts, fk.RestartOnError())
 	}
 	e.k = fk.Start(e.tb, opts...)
 	e.app = e.k.Go("worker", func(ctx context.Context, p *fk.Process) error {
@@ -249,7 +107,7 @@ func (c endingCase) want() (isReported, failsTest bool) {
 	switch {
 	case c.stop.crashes && !(c.endsFirst && isFailure):
 		return false, false
-	case c.strict && c.end.isAmbiguous, c.strict && isFailure, c.end.panics:
+	case c.strict && isFailure, c.end.panics:
 		return true, true
 	}
 	return isFailure && (c.endsFirst || !c.stop.endsATest), false
@@ -283,7 +141,7 @@ func (c endingCase) run(t *testing.T) {
 		err := e.app.Exited(t.Context())
 		require.Equal(t, c.strict && isReported, err != nil, "Exited returned %v", err)
 	}
-	if !c.stop.closes && !c.stop.endsATest {
+	if !c.stop.endsATest {
 		text := timeoutMessage(t, func(ctx context.Context) error { return e.k.Group("g").Stable(ctx, 1) })
 		require.Equal(t, isReported, strings.Contains(text, `process "worker" has failed once`), text)
 		timeline := e.k.Timeline()
@@ -305,7 +163,7 @@ func TestEveryEndOfAnInstance(t *testing.T) {
 	for endName, end := range instanceEnds {
 		for stopName, stop := range instanceStops {
 			for order, endsFirst := range map[string]bool{"before": true, "because of": false} {
-				for mode, strict := range map[string]bool{"NoProcessErrors": true, "default": false} {
+				for mode, strict := range map[string]bool{"default": true, "RestartOnError": false} {
 					t.Run(fmt.Sprintf("%s/%s %s/%s", endName, order, stopName, mode), func(t *testing.T) {
 						synctest.Test(t, endingCase{end, stop, strict, endsFirst}.run)
 					})
@@ -333,32 +191,6 @@ func TestErrWorksAfterItsBubbleHasEnded(t *testing.T) {
 	fk.Bubble(t, func(_ *testing.T, k *fk.Cluster) {
 		app = k.Go("worker", untilStopped(func(context.Context) error { return errDiskFull }))
 		app.Stop()
-	})
+	}, fk.RestartOnError())
 	require.Equal(t, errDiskFull, app.Err())
-}
-
-// Close crashes the processes of scopes last, so the one in this test fails before its own crash.
-func TestCloseIgnoresAnErrorThatItCauses(t *testing.T) {
-	t.Parallel()
-	for name, end := range instanceEnds {
-		if end.panics {
-			continue
-		}
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				e := startEndingTest(t, true, func(ctx context.Context) error {
-					<-ctx.Done()
-					time.Sleep(time.Millisecond)
-					return nil
-				})
-				dependent := e.k.Scope(e.tb).Go("dependent", func(context.Context, *fk.Process) error {
-					<-e.first.Context().Done()
-					return end.result(e.first.Context())
-				})
-				dialBroker(t, e.k, "client", dependent.Process().Bootstrap()).Do(metadataRequest())
-				e.k.Close()
-				require.Empty(t, e.tb.End())
-			})
-		})
-	}
 }

@@ -65,7 +65,11 @@ func (a *App) explainStop(stop func() error) error {
 	if p := a.Process(); p != nil {
 		p.link.AnnounceStop()
 	}
+	wasCanceled := a.s.Ends().IsCanceled
 	err := stop()
+	if err != nil && wasCanceled {
+		err = fmt.Errorf("%w; the cancel of its command's context only asks it to stop: to kill the child, use Crash", err)
+	}
 	if err != nil && paused {
 		err = fmt.Errorf("%w; it was paused, so it could not commit or leave: call Resume first, or use Crash", err)
 	}

@@ -125,7 +125,7 @@ func TestBubbleOutlastsASlowCrashedFunction(t *testing.T) {
 }
 
 func TestProcessKeepsTheProfilerLabelsOfItsCaller(t *testing.T) {
-	k, started := fakekafka.Start(t), make(chan struct{})
+	k, started := fakekafka.Start(t, fakekafka.RestartOnError()), make(chan struct{})
 	pprof.Do(t.Context(), pprof.Labels("test", t.Name()), func(context.Context) {
 		k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
 			if p.Incarnation() == 1 {

@@ -80,11 +80,11 @@ func TestExecRestartsAFailedChildButNotAMissingProgram(t *testing.T) {
 	require.EqualError(t, app.Err(), "exit status 3; its output ends with:\nno database")
 
 	app = k.Exec("missing", func(*fakekafka.Process) *exec.Cmd { return exec.Command("fakekafka-no-such-program") })
-	app.AwaitExit(t)
+	require.ErrorContains(t, app.Exited(t.Context()), "executable file not found")
 	require.ErrorIs(t, app.Err(), exec.ErrNotFound)
 }
 
-func TestNoProcessErrorsWithAChild(t *testing.T) {
+func TestErrorOfAChildFailsTheTest(t *testing.T) {
 	t.Parallel()
 	const runs = "echo; while :; do sleep 0.01; done"
 	for name, c := range map[string]struct {
@@ -108,7 +108,7 @@ func TestNoProcessErrorsWithAChild(t *testing.T) {
 			defer r.Close()
 			defer w.Close()
 			tb := faketb.New(t)
-			app := fakekafka.Start(tb, fakekafka.NoProcessErrors()).Exec("child", func(*fakekafka.Process) *exec.Cmd {
+			app := fakekafka.Start(tb).Exec("child", func(*fakekafka.Process) *exec.Cmd {
 				cmd := exec.Command("sh", "-c", c.script)
 				if c.ownContext {
 					cmd = exec.CommandContext(tb.Context(), "sh", "-c", c.script)

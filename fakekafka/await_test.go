@@ -305,7 +305,7 @@ func TestChecksReadWrittenRequestsAfterAPanic(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				owner := faketb.New(t)
-				k := fk.Start(owner, fk.InMemoryNetwork(), fk.Topic("o", 1), fk.NoProcessErrors())
+				k := fk.Start(owner, fk.InMemoryNetwork(), fk.Topic("o", 1))
 				k.Topic("o").Produce(fk.V("x"))
 				k.Join("g", fk.Member{Protocol: fk.Consumer, Topics: []string{"o"}})
 				k.Go("worker", panicAfter(0))

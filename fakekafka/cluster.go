@@ -25,6 +25,7 @@ type Cluster struct {
 	scope         *fault.Scope                     // nil outside a scope
 	parent        *Cluster                         // nil outside a scope
 	scopes        atomic.Int64                     // created so far
+	openScopes    concurrent.List[*Cluster]        // whose tests have not ended
 	members       concurrent.List[*ScriptedMember] // of a scope
 	tb            testing.TB                       // nil under New
 	helper        interface{ Helper() }            // tb, or a stub; makes failures point to the test's line
@@ -34,15 +35,16 @@ type Cluster struct {
 	pauses        concurrent.List[*func() error]   // each ends a pause or an isolation
 	sharedPause   concurrent.Pointer[string]       // describes the latest pause that reached more members than it named
 	apps          apps
-	unchecked     sync.Map    // what logUnchecked has logged
-	leaksChecked  atomic.Bool // by the end of the test, or by an earlier Close
+	unchecked     sync.Map // what logUnchecked has logged
 	releaseMu     sync.Mutex
+	beginRelease  func() // releases the test's blocks before its end; nil under New
 	finishRelease func() // returns once the test's blocks are released; nil under New
 	shown         timeline.Shown
 	monitor       diagnose.Monitor
 	topics        topicState
 	skipped       *skippedTime // by FastForward
 	joined        atomic.Int64 // scripted members so far
+	aborting      atomic.Bool  // Close is crashing the processes that still run
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
 	began      faketime.Mark
@@ -84,28 +86,6 @@ func New(opts ...Option) (*Cluster, error) {
 		return nil, malformed.Mark(err)
 	}
 	return start(o, nil)
-}
-
-// Close closes all connections and listeners and waits for the cluster's goroutines. It may be
-// called more than once. [Start] registers it as a cleanup. Close crashes the processes that are
-// still running, so a test that calls it does not check their shutdown. [NoLeaks] cannot check
-// the clients that it disconnects.
-//
-// Close cancels [Call.Context] and waits up to 5 s for hooks and other callbacks. One that takes
-// longer fails the test, or is logged under [New]. If a hook calls Close, it waits for none.
-func (k *Cluster) Close() {
-	if k.core.Prefix != "" {
-		return
-	}
-	k.helper.Helper()
-	k.catchUp()
-	k.apps.crashAll()
-	k.logUncheckedLeaks()
-	k.core.StopRegistry()
-	if err := k.core.Backend.Close(); err != nil {
-		k.logger().Error("fakekafka: closing the cluster", "err", err)
-	}
-	k.runOnClose()
 }
 
 // Bootstrap returns the first broker's address as HOST:PORT.

@@ -59,6 +59,8 @@ func (t clusterTest) Report(call string, err error) error {
 	return t.k.reportError(call, err)
 }
 
+func (t clusterTest) Abort() { t.k.abort() }
+
 func (t clusterTest) Within(tb testing.TB, block func(context.Context) error) {
 	tb.Helper()
 	t.k.await(tb, "", func(ctx context.Context) error {

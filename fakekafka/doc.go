@@ -6,7 +6,7 @@
 // # The names that most tests need
 //
 //   - Test a whole service: Run and Service in package servicetest.
-//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [NoProcessErrors], [WaitLimit].
+//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [WaitLimit].
 //   - Share a cluster: [New], [Cluster.Scope], [Cluster.Name].
 //   - Connect a client: [Cluster.Bootstrap].
 //   - Run your service: [Cluster.Go], whose function connects to [Process.Bootstrap].
@@ -35,14 +35,13 @@
 //
 // # Start
 //
-//	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1),
-//		fakekafka.NoProcessErrors())
+//	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
 //	k.Go("worker-1", func(ctx context.Context, p *fakekafka.Process) error {
 //		return runWorker(ctx, kgo.SeedBrokers(p.Bootstrap())) // the code under test
 //	})
 //
-// With [NoProcessErrors], an error that the worker returns fails the test. Without that option,
-// [Cluster.Go] restarts the worker, which can hide a bug.
+// An error that the worker returns fails the test. With [RestartOnError], [Cluster.Go] restarts the
+// worker instead.
 //
 // [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
 // virtual time, and [Cluster.Scope] lets tests share a cluster. On Linux, the build tag faketime

@@ -1,7 +1,6 @@
 package fakekafka
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -16,22 +15,22 @@ const disconnectTime = 20 * time.Millisecond
 func (k *Cluster) endTest() {
 	k.tb.Helper()
 	k.finishRelease()
-	k.leaksChecked.Store(true)
-	timeout := disconnectTime
+	k.checkLeaks("at the end of the test")
+	k.reportEnd(k.embedded().Faults.Unmatched())
+	k.abort()
+	k.ended.Store(true)
+}
+
+// checkLeaks logs the clients that are still connected. With NoLeaks, they fail the test.
+func (k *Cluster) checkLeaks(when string) {
+	k.tb.Helper()
+	timeout, report := disconnectTime, k.tb.Logf
 	if k.core.Options.NoLeaks {
-		timeout = time.Second // allow for a busy machine, because a leak fails the test
+		timeout, report = time.Second, k.errorf // allow for a busy machine, because a leak fails the test
 	}
 	if connected := k.embedded().Servers.StillConnected(timeout); len(connected) > 0 {
-		text := fmt.Sprintf("fakekafka: still connected at the end of the test: %s", strings.Join(connected, ", "))
-		if k.core.Options.NoLeaks {
-			k.errorf("%s", text)
-		} else {
-			k.tb.Log(text)
-		}
+		report("fakekafka: still connected %s: %s", when, strings.Join(connected, ", "))
 	}
-	k.reportEnd(k.embedded().Faults.Unmatched())
-	k.Close()
-	k.ended.Store(true)
 }
 
 // reportEnd fails the test for unreleased holds and unused rules, and explains any failure.

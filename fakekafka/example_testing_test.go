@@ -99,8 +99,7 @@ func ExampleGroup_Lockstep() {
 func ExampleCluster_Go() {
 	t := currentTest // the *testing.T of your test
 
-	// Without NoProcessErrors, an error would restart the application instead of failing the test.
-	k := fakekafka.Start(t, fakekafka.Topic("status", 1), fakekafka.NoProcessErrors())
+	k := fakekafka.Start(t, fakekafka.Topic("status", 1))
 	status := k.Topic("status")
 
 	app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {

@@ -98,7 +98,7 @@ func TestFailureShowsARequestThatItsClientGaveUp(t *testing.T) {
 					return errors.New("i/o timeout")
 				}).AwaitExit(t)
 				f.canceled(name, c.cause, noDeletion(k))
-			}, fk.Topic("orders", 1))
+			}, fk.Topic("orders", 1), fk.RestartOnError())
 		})
 	}
 }

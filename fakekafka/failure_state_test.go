@@ -182,7 +182,7 @@ func TestFailureOfAScopeShowsOnlyItsOwnAndSharedInstances(t *testing.T) {
 		dialRaw(t, k, "kgo").Do(produceTo(t, own.Name("own"), 0))
 		time.Sleep(time.Second)
 		require.NotContains(t, f.canceled("scope", "bad setting", noDeletion(own)), "foreign")
-	})
+	}, fk.RestartOnError())
 }
 
 func TestFailureCountsRepeatedJoins(t *testing.T) {

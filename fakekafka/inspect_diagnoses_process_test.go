@@ -50,16 +50,34 @@ func TestDiagnosisOfCrashedProcessWithoutConnections(t *testing.T) {
 				`client "worker", which connected after its start and joined group "billing", probably belongs to it ` +
 				`and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS`
 			require.Equal(t, []fk.Diagnosis{{Kind: fk.DiagnosisUnconnectedProcess, Message: message, Group: "billing", ClientID: "worker"}}, unconnectedProcesses(k))
-			require.Equal(t, 1, strings.Count(strings.Join(tb.Logs(), "\n"), message))
-			require.Empty(t, tb.End(), "it fails no test")
+			require.Equal(t, 1, strings.Count(tb.End(), message))
 		})
 	}
+}
+
+func TestCrashThatLeavesAConsumerWithoutAGroupConnected(t *testing.T) {
+	t.Parallel()
+	shared := fk.Start(t)
+	neighbor := shared.Scope(t)
+	innocent := startService(neighbor)
+	for range 2 { // the message of the second scope is the same
+		tb := faketb.New(t)
+		k := shared.Scope(tb, fk.Topic("orders", 1))
+		app := startService(k)
+		dialRaw(t, k, "worker").Do(fetchFrom(0, 0, -1, k.Name("orders"), 0))
+		app.Crash()
+		require.Len(t, unconnectedProcesses(k), 1)
+		require.Contains(t, tb.End(), `cut nothing off, because it never had a connection; client "worker", which connected after its start and fetched records`)
+	}
+	innocent.Crash()
+	require.Empty(t, unconnectedProcesses(neighbor))
 }
 
 func TestDiagnosisOfUnconnectedProcessStaysInItsScope(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
-	own, other := k.Scope(t), k.Scope(t)
+	tb := faketb.New(t)
+	own, other := k.Scope(tb), k.Scope(t)
 	app, innocent, outer := startService(own), startService(other), startService(k)
 	joinRaw(t, k, own.Name("billing"), "worker")
 	app.Crash()
@@ -68,6 +86,7 @@ func TestDiagnosisOfUnconnectedProcessStaysInItsScope(t *testing.T) {
 	require.Len(t, unconnectedProcesses(own), 1)
 	require.Empty(t, unconnectedProcesses(other))
 	require.Len(t, unconnectedProcesses(k), 1)
+	require.Contains(t, tb.End(), "cut nothing off")
 }
 
 func TestNoDiagnosisOfUnconnectedProcessWithoutEvidence(t *testing.T) {

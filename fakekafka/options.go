@@ -194,8 +194,8 @@ func MaxMemory(bytes int64) Option {
 }
 
 // NoLeaks fails the test if a client is still connected when it ends. A client that a process
-// of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it. So is a
-// client that is still connected when the test calls [Cluster.Close].
+// of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it. If the test
+// calls [Cluster.Close], the check runs then.
 func NoLeaks() Option {
 	return embeddedOnly("NoLeaks", core.Set(func(o *core.Options) { o.NoLeaks = true }))
 }
@@ -210,8 +210,8 @@ func NoLeaks() Option {
 // The time that lockstep spends on that does not count against the limit.
 //
 // Once a process has failed the test, an Await call fails at once unless its condition already
-// holds. Waits with a context are not affected. In a search's run without faults, a panic ends the
-// waits only with [NoProcessErrors].
+// holds. Waits with a context are not affected. In a search's run without faults, a panic does not
+// end the waits with [RestartOnError].
 func WaitLimit(d time.Duration) Option {
 	return core.Option(func(o *core.Options) error {
 		if d <= 0 {

@@ -40,7 +40,7 @@ func (p *Process) Context() context.Context { return p.in.Context() }
 func (p *Process) Stopping() bool { return p.in.Stopping() }
 
 // Crash crashes this incarnation. Unlike [App.Crash] it does not wait, and the application is
-// restarted as after an error. Call it from a fault rule or from the application to crash at an
+// restarted. Call it from a fault rule or from the application to crash at an
 // exact point. It does nothing if the incarnation has ended.
 //
 // The restart waits up to a second for the crashed function to return.
@@ -81,13 +81,22 @@ func (p *Process) Expire() {
 // InMemory reports whether the cluster was started with [InMemoryNetwork].
 func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }
 
-// cutOff disconnects the incarnation, and logs a crash that had nothing to disconnect.
+// cutOff disconnects the incarnation, and reports a crash that had nothing to disconnect.
 func (p *Process) cutOff() {
+	k := p.app.k
 	p.link.CutOff()
-	if !p.in.Crashed() || p.app.k.apps.closing.Load() {
+	if !p.in.Crashed() || k.isAborting() {
 		return
 	}
-	if text, tb := p.link.Crashed(), p.app.k.tb; text != "" && tb != nil {
-		tb.Log("fakekafka: " + text)
+	text := p.link.Crashed()
+	// The crash of a child kills its clients. A search or servicetest can crash a process before it connects.
+	isTestsOwnCrash := !k.hasFaults() && k.core.Options.Harness == nil
+	switch {
+	case text == "" || k.tb == nil:
+	case isTestsOwnCrash && !p.in.HasChild():
+		k.errorf("fakekafka: %s\n    if that client is the test's own, wait until the process has connected, or use Stop", text)
+		k.waits.TestFailed()
+	default:
+		k.logUnchecked(p.Name(), "%s", text)
 	}
 }

@@ -90,14 +90,25 @@ func (k *Cluster) releaseAtEnd() {
 	// Ginkgo returns a new context each time, and cancels it in an ordinary cleanup.
 	k.noEndSignal = ctx.Done() == nil || ctx.Done() != testContext(k.tb).Done()
 	cleaningUp, cleanedUp := context.WithCancel(context.Background())
+	ctx, end := context.WithCancel(ctx)
+	released := make(chan struct{})
+	k.beginRelease = func() {
+		end()
+		select {
+		case <-released:
+		case <-cleaningUp.Done():
+		}
+	}
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
 		k.releaseBlocks(journal.EventTestEnded)
+		close(released)
 		watch, cancel := context.WithTimeout(cleaningUp, departedWatch)
 		defer cancel()
 		k.embedded().Controls.EvictDeparted(watch, k.core.Prefix)
 	})
 	k.finishRelease = func() {
+		defer end()
 		cleanedUp()
 		if stop() {
 			k.releaseBlocks(journal.EventTestEnded)

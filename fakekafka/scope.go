@@ -19,8 +19,8 @@ import (
 // removes its rules, scripted members, topics, empty groups and the ACLs on its names; Close on a
 // scope does nothing. The clock, the brokers, users and certificates remain shared.
 //
-// The options [Topic], [Partitioner], [WaitLimit] and [NoProcessErrors] are allowed. See
-// docs/shared-clusters.md.
+// The options [Topic], [Partitioner], [WaitLimit], [RestartOnError] and [NoProcessErrors] are allowed.
+// See docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
 	own, err := core.Collect(opts)
@@ -28,7 +28,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		tb.Fatal(err)
 	}
 	if own.OtherThan("Topics") != "" || own.Connect != nil {
-		tb.Fatal("fakekafka: besides NoProcessErrors, Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start")
+		tb.Fatal("fakekafka: Scope accepts only the options Topic, Partitioner, WaitLimit, RestartOnError and NoProcessErrors; pass the others to New or Start")
 	}
 	if err := k.core.Backend.CheckOpen(); err != nil {
 		tb.Fatalf("fakekafka: Scope: %v", err)
@@ -56,6 +56,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		s.releaseAtEnd()
 		s.releaseBeforeDeadline()
 	}
+	concurrent.Append(&k.openScopes, s)
 	tb.Cleanup(s.endScope)
 	for _, topic := range o.Broker.Topics {
 		topic.Name = s.Name(topic.Name)
@@ -69,6 +70,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 func (k *Cluster) endScope() {
 	k.tb.Helper()
 	defer k.ended.Store(true)
+	concurrent.Remove(&k.parent.openScopes, k)
 	if !k.IsReal() {
 		k.finishRelease()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))

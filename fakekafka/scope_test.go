@@ -90,7 +90,7 @@ func TestScopeKeepsItsFailuresAndCleansUp(t *testing.T) {
 func TestScopeRejectsClusterOptions(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t)
-	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Scope(tb, fk.Brokers(3)) }), "only the options Topic, Partitioner and WaitLimit")
+	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Scope(tb, fk.Brokers(3)) }), "only the options Topic, Partitioner, WaitLimit, RestartOnError and NoProcessErrors")
 }
 
 func TestPrefixIsWhatNameAdds(t *testing.T) {

@@ -1,9 +1,6 @@
 package fakekafka
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -23,40 +20,7 @@ func (k *Cluster) logUnchecked(subject, format string, args ...any) {
 // logUnknownStatus is called when a child's process group has exited.
 func (p *Process) logUnknownStatus() {
 	if k, reason := p.app.k, p.in.UnknownStatus(); reason != "" && k.errorsFail() {
-		k.logUnchecked(p.Name(), "NoProcessErrors cannot check the exit status of process %q: %s", p.Name(), reason)
-	}
-}
-
-// crashAtClose crashes the application because its cluster closes.
-func (a *App) crashAtClose() {
-	k, p := a.k, a.Process()
-	wasRunning := p != nil && p.Context().Err() == nil && !p.in.HasFinished()
-	if wasRunning && k.core.Options.NoLeaks && !p.in.HasChild() && p.link.OpenConnections() > 0 {
-		k.logUnchecked(a.name, "NoLeaks cannot check the clients of process %q, because Close disconnects them; "+
-			"stop the process first, or leave Close to the end of the test", a.name)
-	}
-	a.Crash()
-	if !wasRunning || !p.in.Crashed() || !k.core.Options.NoProcessErrors || k.hasFaults() {
-		return
-	}
-	var result string
-	if err := p.in.ErrAfterCrash(); err != nil {
-		result = fmt.Sprintf("; after the crash it returned: %.300s", display.OneLine(err.Error()))
-	}
-	k.logUnchecked(a.name, "NoProcessErrors cannot check the shutdown of process %q, because Close has crashed it; "+
-		"stop the process first, or leave Close to the end of the test%s", a.name, result)
-}
-
-// logUncheckedLeaks logs the clients that Close is about to disconnect before NoLeaks has seen them.
-// They may be no leak, because a cleanup may close them later.
-func (k *Cluster) logUncheckedLeaks() {
-	if !k.core.Options.NoLeaks || k.tb == nil || k.leaksChecked.Swap(true) {
-		return
-	}
-	k.tb.Helper()
-	if connected := k.embedded().Servers.StillConnected(disconnectTime); len(connected) > 0 {
-		k.logUnchecked("", "NoLeaks cannot check the clients that Close disconnects: %s; "+
-			"close them first, or leave Close to the end of the test", strings.Join(connected, ", "))
+		k.logUnchecked(p.Name(), "cannot check the exit status of process %q: %s", p.Name(), reason)
 	}
 }
 

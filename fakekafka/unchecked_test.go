@@ -2,7 +2,6 @@ package fakekafka_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -29,47 +28,6 @@ func requireUnchecked(t *testing.T, tb *faketb.TB, want string) {
 	}
 	require.Len(t, logs, 1)
 	require.Contains(t, logs[0], want)
-}
-
-func TestCloseLogsTheShutdownThatItSkips(t *testing.T) {
-	t.Parallel()
-	const skipped = `NoProcessErrors cannot check the shutdown of process "worker", because Close has crashed it`
-	flush := untilStopped(func(context.Context) error { return errors.New("flush failed") })
-	for name, c := range map[string]struct {
-		service      service
-		lax, inScope bool
-		before       func(*fk.App)
-		want         string
-	}{
-		"running":   {service: idleApp, want: skipped},
-		"error":     {service: flush, want: "after the crash it returned: flush failed"},
-		"scope":     {service: flush, inScope: true, want: skipped},
-		"no option": {service: flush, lax: true},
-		"stopped":   {service: idleApp, before: func(a *fk.App) { a.Stop() }},
-		"crashed":   {service: flush, before: (*fk.App).Crash},
-		"finished":  {service: returning(nil)},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				tb, opts := faketb.New(t), []fk.Option{fk.InMemoryNetwork()}
-				if !c.lax {
-					opts = append(opts, fk.NoProcessErrors())
-				}
-				root := fk.Start(tb, opts...)
-				k := root
-				if c.inScope {
-					k = root.Scope(tb)
-				}
-				app := k.Go("worker", c.service)
-				synctest.Wait()
-				if c.before != nil {
-					c.before(app)
-				}
-				root.Close()
-				requireUnchecked(t, tb, c.want)
-			})
-		})
-	}
 }
 
 func TestNoLeaksLogsAClientThatAProcessLeavesOpen(t *testing.T) {
@@ -108,41 +66,6 @@ func TestNoLeaksLogsAClientThatAProcessLeavesOpen(t *testing.T) {
 	}
 }
 
-func TestNoLeaksLogsAClientThatCloseDisconnects(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		lax, closes, ofProcess bool
-		want                   string
-	}{
-		"open":         {want: `NoLeaks cannot check the clients that Close disconnects: "billing"`},
-		"closed":       {closes: true},
-		"of a process": {ofProcess: true, want: `NoLeaks cannot check the clients of process "worker"`},
-		"no option":    {lax: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				tb, opts := faketb.New(t), []fk.Option{fk.InMemoryNetwork()}
-				if !c.lax {
-					opts = append(opts, fk.NoLeaks())
-				}
-				k := fk.Start(tb, opts...)
-				addr := k.Bootstrap()
-				if c.ofProcess {
-					addr = k.Go("worker", idleApp).Process().Bootstrap()
-				}
-				client := dialBroker(t, k, "billing", addr)
-				client.Do(metadataRequest())
-				if c.closes {
-					client.Close()
-				}
-				k.Close()
-				k.Close()
-				requireUnchecked(t, tb, c.want)
-			})
-		})
-	}
-}
-
 func TestLeakThatFailsTheTestIsNotLoggedAsUnchecked(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -171,7 +94,7 @@ func TestSlowCleanupIsLoggedWithItsLocation(t *testing.T) {
 	for name, stop := range map[string]func(*fk.App){"Stop": func(a *fk.App) { a.Stop() }, "Crash": (*fk.App).Crash} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				const quick, slow = 900 * time.Millisecond, 3 * time.Second
+				const quick, slow = 900 * time.Millisecond, 30 * time.Second // above WaitLimit
 				tb := faketb.New(t)
 				app := fk.Start(tb, fk.InMemoryNetwork()).Go("worker", idleApp)
 				var want string

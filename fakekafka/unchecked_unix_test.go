@@ -3,12 +3,8 @@
 package fakekafka_test
 
 import (
-	"os/exec"
 	"runtime"
-	"syscall"
 	"testing"
-
-	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
@@ -17,7 +13,7 @@ import (
 func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 	t.Parallel()
 	const (
-		unknown = `NoProcessErrors cannot check the exit status of process "worker"`
+		unknown = `cannot check the exit status of process "worker"`
 		// A shell that is about to block in read can miss a signal.
 		waits = `echo ready >&4; while :; do sleep 0.02; done`
 		// This worker exits only after its script.
@@ -33,7 +29,7 @@ func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 		"in the background":   {script: `sh -c "$0" &`, worker: `trap 'sleep 1; exit 3' TERM; ` + waits, want: unknown},
 		"exec":                {script: `exec sh -c "$0"`, worker: `echo ready >&4; read _ <&3`},
 		"script that reports": {script: `trap : TERM; sh -c "$0"; exit $?`, worker: `trap 'exit 143' TERM; ` + waits},
-		"no option":           {script: `sh -c "$0"; true`, worker: outlasts, lax: true},
+		"RestartOnError":      {script: `sh -c "$0"; true`, worker: outlasts, lax: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -42,47 +38,14 @@ func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 			}
 			tb, terminal := faketb.New(t), newTerminal(t)
 			var opts []fk.Option
-			if !c.lax {
-				opts = append(opts, fk.NoProcessErrors())
+			if c.lax {
+				opts = append(opts, fk.RestartOnError())
 			}
 			app := fk.Start(tb, opts...).Exec("worker", terminal.script(c.script, c.worker))
 			terminal.line()
 			app.Restart()
 			terminal.line()
 			requireUnchecked(t, tb, c.want)
-		})
-	}
-}
-
-func TestShutdownThatTheTestsContextPreventsIsLogged(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		lax  bool
-		trap string // if set, the context sends SIGTERM
-		want string
-	}{
-		"killed":           {want: `process "worker": the context of its command has ended it without a shutdown (signal: killed)`},
-		"no option":        {lax: true},
-		"exits cleanly":    {trap: "exit 0"},
-		"exits like a JVM": {trap: "exit 143"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			tb, terminal := faketb.New(t), newTerminal(t)
-			var opts []fk.Option
-			if !c.lax {
-				opts = append(opts, fk.NoProcessErrors())
-			}
-			app := fk.Start(tb, opts...).Exec("worker", func(*fk.Process) *exec.Cmd {
-				cmd := exec.CommandContext(tb.Context(), "sh", "-c", `trap "$0" TERM; echo ready >&4; while :; do sleep 0.02; done`, c.trap)
-				if c.trap != "" {
-					cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-				}
-				return terminal.connect(cmd)
-			})
-			terminal.line()
-			requireUnchecked(t, tb, c.want)
-			require.NoError(t, app.Err())
 		})
 	}
 }

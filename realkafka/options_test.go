@@ -24,6 +24,7 @@ var supportedOptions = map[string]fk.Option{
 	"Logger":          fk.Logger(slog.New(slog.DiscardHandler)),
 	"MaxMemory":       fk.MaxMemory(1 << 20),
 	"NoProcessErrors": fk.NoProcessErrors(),
+	"RestartOnError":  fk.RestartOnError(),
 	"Partitioner":     fk.Partitioner("sarama"),
 	"Seed":            fk.Seed(1),
 	"Topic":           fk.Topic("of-an-option", 1),

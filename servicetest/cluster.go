@@ -24,7 +24,6 @@ func (s *suite) options(r rules, more ...fakekafka.Option) []fakekafka.Option {
 		limit = max(limit, s.stopLimit+defaultStopLimit)
 	}
 	harness := core.Set(func(o *core.Options) {
-		o.NoProcessErrors = r.restarts == noRestart
 		o.Harness = &core.Harness{ChildPanicsFail: r.restarts == noRestart || r.childPanicsFail}
 		o.Harness.AcceptsErrors.Store(r.restarts != noRestart)
 	})
@@ -66,7 +65,6 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 			o.Harness.AwaitRestart = b.backoff.await
 			if sub.isChurn {
 				o.Broker.Seed = s.seeds.cluster // the IDs of the members decide their partitions
-				o.NoProcessErrors = true        // setRules turns it on and off
 			}
 			if storage := &o.Broker.Storage; storage.Path != "" {
 				storage.Path, err = inject.CopyDataDir(t.TempDir(), storage.Path)
@@ -75,7 +73,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		}))...)
 		defer func() {
 			if t.Failed() || t.Skipped() { // a graceful stop could only delay the report
-				k.Close()
+				core.Of(k).Abort()
 			}
 		}()
 		b.run(t, k, sub.play)

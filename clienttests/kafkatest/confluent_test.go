@@ -12,7 +12,7 @@ import (
 )
 
 func TestConfluent(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.NoProcessErrors())
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
 	k.Go("worker", runConfluent)
 	k.Group("billing").AwaitFetching(t)
 

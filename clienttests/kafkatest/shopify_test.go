@@ -13,7 +13,7 @@ import (
 func TestShopifySarama(t *testing.T) {
 	// Kafka 4 removed the request version with which this client commits by default.
 	k := fakekafka.Start(t, fakekafka.Version("3.9"),
-		fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.NoProcessErrors())
+		fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
 	k.Go("worker", runShopifySarama)
 	k.Group("billing").AwaitFetching(t)
 

@@ -16,14 +16,14 @@ import (
 )
 
 // The correct worker returns the error of a rejected write, and relies on its restart.
-func TestNoProcessErrorsAllowsErrorsAfterAFault(t *testing.T) {
+func TestErrorAfterAFaultCausesARestart(t *testing.T) {
 	t.Parallel()
-	s := relay(correct, fakekafka.InMemoryNetwork(), fakekafka.NoProcessErrors())
+	s := relay(correct, fakekafka.InMemoryNetwork())
 	s.Faults = []explore.Kind{explore.RejectedWrite}
 	require.Positive(t, requireCore(t, s))
 }
 
-func TestNoProcessErrorsFailsTheRunWithoutFaults(t *testing.T) {
+func TestErrorFailsTheRunWithoutFaults(t *testing.T) {
 	t.Parallel()
 	failsAfterEachBatch := batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
 		for _, r := range records {
@@ -36,7 +36,7 @@ func TestNoProcessErrorsFailsTheRunWithoutFaults(t *testing.T) {
 		}
 		return errors.New("bad state")
 	}, kgo.DisableAutoCommit())
-	s := relay(failsAfterEachBatch, fakekafka.NoProcessErrors())
+	s := relay(failsAfterEachBatch)
 	s.Faults = []explore.Kind{explore.RejectedWrite}
 	failure := faketb.Run(t, func(tb testing.TB) { explore.Run(tb, s) })
 	require.Contains(t, failure, "the test fails without any fault:\nfakekafka: process \"worker\": bad state")

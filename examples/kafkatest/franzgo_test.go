@@ -10,7 +10,7 @@ import (
 )
 
 func TestFranzGo(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.NoProcessErrors())
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
 	k.Go("worker", runFranzGo)
 	k.Group("billing").AwaitFetching(t)
 

@@ -16,7 +16,6 @@ var (
 
 	options = []fakekafka.Option{
 		fakekafka.Topic("orders", 2), fakekafka.Topic("receipts", 1), fakekafka.Topic("dead-letters", 1),
-		fakekafka.NoProcessErrors(),
 	}
 )
 

@@ -49,6 +49,8 @@ type Test interface {
 	CheckMember(group, name string) error
 	// Report returns the error of a call as package fakekafka does, and fails the test.
 	Report(call string, err error) error
+	// Abort is Cluster.Close, but crashes the processes instead of stopping them.
+	Abort()
 	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.
 	Within(tb testing.TB, wait func(context.Context) error)
 	// IdleExceptSteps is Cluster.Idle, but does not wait for processes that are in a step.

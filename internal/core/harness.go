@@ -17,7 +17,7 @@ type Harness struct {
 	// AwaitRestart, if set, is called before the restart of a failed process. It may block until ctx ends.
 	// If it returns true, it replaces the usual backoff.
 	AwaitRestart func(ctx context.Context, process string) bool
-	// AcceptsErrors turns NoProcessErrors off.
+	// AcceptsErrors replaces Options.OnError.
 	AcceptsErrors atomic.Bool
 	// ChildPanicsFail makes the panic of a Go child fail a run without faults, even if errors do not.
 	ChildPanicsFail bool

@@ -24,13 +24,23 @@ type Options struct {
 	Memory    *memnet.Network // nil: TCP
 	WaitLimit time.Duration
 
-	NoProcessErrors bool
-	EmbeddedOnly    string // the name of the first option that a real cluster does not support
+	OnError      ErrorPolicy
+	EmbeddedOnly string // the name of the first option that a real cluster does not support
 
 	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given
 	OwnListeners bool // ListenFunc was given
 }
+
+// ErrorPolicy says what follows the error of a process.
+type ErrorPolicy int
+
+// The values of ErrorPolicy.
+const (
+	FailIfInTest ErrorPolicy = iota // Fail, but Restart in a cluster that has no test
+	Fail                            // the test fails, and the process stays down
+	Restart
+)
 
 // Target is what an option receives. It hides the fields of Options from users.
 type Target struct{ options *Options }

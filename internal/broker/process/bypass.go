@@ -17,7 +17,10 @@ import (
 // A crash does not cut such clients off, so the test checks a clean shutdown by mistake.
 
 // Bypass is a crashed process that never had a connection, and the client that probably belongs to it.
-type Bypass struct{ Group, ClientID, Message string }
+type Bypass struct {
+	Scope, ClientID, Message string
+	Group                    string // "" for a consumer without a group
+}
 
 // maxBypasses limits the bypasses that the registry remembers.
 const maxBypasses = 100
@@ -46,23 +49,41 @@ func becomesMember(r *transport.Request, resp protocol.Response) bool {
 	return false
 }
 
-// noteOutsider records a new member outside every process as the suspect of the processes of its
-// scope that started before it connected.
-func (reg *Registry) noteOutsider(r *transport.Request, resp protocol.Response) {
-	if r.Session.Owner != nil || !becomesMember(r, resp) {
+// hasFetched is whether a connection has sent a Fetch.
+type hasFetched bool
+
+// noteOutsideMember is noteOutsider for a new member of a group.
+func (reg *Registry) noteOutsideMember(r *transport.Request, resp protocol.Response) {
+	if r.Session.Owner == nil && becomesMember(r, resp) {
+		group := wire.GroupOf(r.Body)
+		reg.noteOutsider(r, journal.ScopeOf(group), group)
+	}
+}
+
+// noteOutsideFetch is noteOutsider for the first Fetch of a connection. Later ones take no lock.
+func (reg *Registry) noteOutsideFetch(r *transport.Request) {
+	if r.Key != wire.Fetch || r.Session.Owner != nil {
 		return
 	}
-	group := wire.GroupOf(r.Body)
+	if fetched := transport.Slot[hasFetched](r.Session); !*fetched {
+		*fetched = true
+		reg.noteOutsider(r, r.Session.Scope(), "")
+	}
+}
+
+// noteOutsider records a consumer outside every process as the suspect of the processes of its scope
+// that started before it connected.
+func (reg *Registry) noteOutsider(r *transport.Request, scope, group string) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	for owner, l := range reg.latest {
-		if l.suspect == nil && r.Session.ID > owner.LastEarlierConn && l.Scope == journal.ScopeOf(group) {
-			l.suspect = &Bypass{Group: display.Bounded(group), ClientID: display.Bounded(r.ClientID)}
+		if l.suspect == nil && r.Session.ID > owner.LastEarlierConn && l.Scope == scope {
+			l.suspect = &Bypass{Scope: scope, Group: display.Bounded(group), ClientID: display.Bounded(r.ClientID)}
 		}
 	}
 }
 
-// Crashed must be called when a crash ends the incarnation. It returns the message of a new Bypass,
+// Crashed must be called when a crash ends the incarnation. It returns the message of its Bypass,
 // or "".
 func (l *Link) Crashed() string {
 	reg := l.reg
@@ -72,14 +93,17 @@ func (l *Link) Crashed() string {
 		return ""
 	}
 	b := *l.suspect
-	b.Message = fmt.Sprintf("the crash of process %q cut nothing off, because it never had a connection; client %q, which connected after its start and joined group %q, %s",
-		display.Bounded(l.owner.Name), b.ClientID, b.Group, reg.Audience.Pick(
+	consumed := "fetched records"
+	if b.Group != "" {
+		consumed = fmt.Sprintf("joined group %q", b.Group)
+	}
+	b.Message = fmt.Sprintf("the crash of process %q cut nothing off, because it never had a connection; client %q, which connected after its start and %s, %s",
+		display.Bounded(l.owner.Name), b.ClientID, consumed, reg.Audience.Pick(
 			"probably belongs to it and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS",
 			"probably belongs to it and uses the cluster's address: give it the instance's own bootstrap address"))
-	if slices.Contains(reg.bypasses, b) {
-		return ""
+	if !slices.Contains(reg.bypasses, b) {
+		reg.bypasses = append(reg.bypasses[max(0, len(reg.bypasses)+1-maxBypasses):], b)
 	}
-	reg.bypasses = append(reg.bypasses[max(0, len(reg.bypasses)+1-maxBypasses):], b)
 	return b.Message
 }
 

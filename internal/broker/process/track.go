@@ -9,16 +9,18 @@ import (
 )
 
 // Track is the request stage after fault injection. It discards the requests of a crashed process
-// and records what the others create. Produce and Fetch pass without a lock.
+// and records what the others create. Produce and Fetch pass without a lock, except for a connection's
+// first Fetch.
 func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	if r.Session.Severed() {
 		return nil, transport.NoResponse("the connection was cut before the request was handled")
 	}
 	noteWork(r)
+	reg.noteOutsideFetch(r)
 	reg.noteJoin(r, nil)
 	resp, err := next(r)
 	reg.noteJoin(r, resp)
-	reg.noteOutsider(r, resp)
+	reg.noteOutsideMember(r, resp)
 	switch resp := resp.(type) {
 	case *kmsg.JoinGroupResponse:
 		if code := wire.Code(resp.ErrorCode); code == wire.None || code == wire.MemberIDRequired {

@@ -59,7 +59,9 @@ func (m *Monitor) Findings(c Cluster) []Finding {
 		all = append(all, Finding{Kind: RejectedConnection, Message: text})
 	}
 	for _, b := range c.Broker.Processes.Bypasses() {
-		all = append(all, Finding{Kind: UnconnectedProcess, Message: b.Message, Group: b.Group, ClientID: b.ClientID})
+		if c.isVisible(b.Scope) {
+			all = append(all, Finding{Kind: UnconnectedProcess, Message: b.Message, Group: b.Group, ClientID: b.ClientID})
+		}
 	}
 	for i := range all {
 		all[i].Message = display.OneLine(all[i].Message)

@@ -62,6 +62,8 @@ func (c Cluster) absentProcesses() []Cause {
 		case p.Shared || p.Failures > 0 || p.IsFinished || p.Incarnation == 0:
 		case !p.Running && p.Crashed:
 			down = append(down, fmt.Sprintf("%s has crashed and was not started again, so its address %s refuses connections", who, p.Address))
+		case p.IsCanceled:
+			down = append(down, who+" was stopped, because the context of its command was canceled")
 		case !p.Running:
 			down = append(down, who+" was stopped and not started again")
 		case p.Connected:

@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +20,8 @@ var errNilCommand = errors.New("the command is nil")
 // RunCommand runs a child process as the work of the incarnation, and returns when the child's whole
 // process group has exited. It asks the group to terminate when ctx is canceled. It kills the group
 // on a crash, when the child fails before that, and on Windows when the group does not react to
-// the request. Errors include the end of the output.
+// the request. The cancel of the command's own context stops the application. Errors include the end of
+// the output.
 func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if cmd == nil {
 		return startError{errNilCommand}
@@ -29,7 +29,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if in.hasChild.Store(true); in.Crashed() {
 		return nil
 	}
-	own := observeContext(cmd)
+	own := observeContext(cmd, in.stopByContext)
 	streams, err := connectStreams(cmd, &in.output)
 	if err != nil {
 		return startError{err}
@@ -42,7 +42,8 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if err != nil {
 		streams.finish()
 		if errors.Is(err, context.Canceled) {
-			err, in.unknownStatus = canceledError{err}, "the context of its command was canceled before it started"
+			in.stopByContext()
+			return nil
 		}
 		return startError{err}
 	}
@@ -54,6 +55,9 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	defer context.AfterFunc(ctx, c.terminate)()
 
 	err = cmd.Wait()
+	if own.ownCancel.Load() {
+		in.stopByContext()
+	}
 	failed := err != nil && ctx.Err() == nil && !in.cfg.Ending()
 	if failed {
 		c.kill()
@@ -65,21 +69,27 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	}
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
-	byContext := own.explains(err)
 	streams.finish()
-	if err == nil || stopped || (byContext && in.cfg.Ending()) {
-		if !in.Crashed() {
-			in.unknownStatus = cmp.Or(own.unknownStatus(err), c.unknownStatus(cmd.ProcessState))
-		}
-		return nil
+	if err != nil && !stopped && !own.explains(err) {
+		return in.output.explain(err)
 	}
-	if byContext && !faulted(cmd.ProcessState) && !own.timedOut() {
-		if !in.Crashed() {
-			in.unknownStatus = own.unknownStatus(err)
-		}
-		err = canceledError{err}
+	if !in.Crashed() {
+		in.unknownStatus = c.unknownStatus(cmd.ProcessState)
 	}
-	return in.output.explain(err)
+	return nil
+}
+
+// stopByContext begins the stop of the application, because the context of its command was canceled.
+// A later Stop limits the time that it takes.
+func (in *Incarnation) stopByContext() {
+	if in.alive.Err() != nil || in.running.Err() != nil { // the command may have the incarnation's own context
+		return
+	}
+	if !in.cfg.Ending() {
+		in.cfg.Note(Info, "was told to stop, because the context of its command was canceled", nil)
+	}
+	in.program.AnnounceStop()
+	in.term.cancel(errContextCanceled)
 }
 
 // UnknownStatus says why a worker may have failed although RunCommand has reported no failure, or

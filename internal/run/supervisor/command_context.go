@@ -3,17 +3,13 @@ package supervisor
 import (
 	"context"
 	"errors"
-	"fmt"
+	"os"
 	"os/exec"
+	"reflect"
 	"runtime"
+	"sync"
 	"sync/atomic"
 )
-
-// canceledError means that the test has canceled the context of a command, which has ended the child
-// or kept it from starting.
-type canceledError struct{ error }
-
-func (e canceledError) Unwrap() error { return e.error }
 
 // commandContext observes the context that a command has from exec.CommandContext, if any.
 //
@@ -23,52 +19,48 @@ func (e canceledError) Unwrap() error { return e.error }
 // A commandContext therefore wraps Cancel, and keeps a copy of the command for a second call of Start.
 type commandContext struct {
 	cmd       *exec.Cmd
-	unstarted exec.Cmd    // a copy of cmd with the same context; only contextErr uses it
-	ended     atomic.Bool // the context ended while the child was running
+	unstarted exec.Cmd    // a copy of cmd with the same context
+	ownCancel atomic.Bool // the context was canceled, and has called a Cancel that the test has set
 }
 
 // invalidVariable is an environment variable that Start rejects, because it contains a NUL.
 const invalidVariable = "invalid=\x00"
 
-// observeContext must be called before the command starts.
-func observeContext(cmd *exec.Cmd) *commandContext {
+// observeContext makes the cancel of the command's context call stop instead of killing the child. A
+// deadline still kills it, and a Cancel that the test has set still runs. Call it before the command starts.
+func observeContext(cmd *exec.Cmd, stop func()) *commandContext {
 	c := &commandContext{cmd: cmd, unstarted: *cmd}
-	// The test may call Cancel itself while the context is still live. The copy must not start a
-	// second child then.
+	// Start checks the context first, and then rejects this environment. The copy therefore starts no
+	// second child if the test calls Cancel itself while the context is live.
 	c.unstarted.Env = []string{invalidVariable}
+	contextErr := sync.OnceValue(c.unstarted.Start)
 	if cancel := cmd.Cancel; cancel != nil {
 		cmd.Cancel = func() error {
-			c.ended.Store(true)
+			switch {
+			case errors.Is(contextErr(), context.DeadlineExceeded):
+			case sourceFile(cancel) != sourceFile(exec.CommandContext):
+				c.ownCancel.Store(true)
+			default:
+				stop()
+				return os.ErrProcessDone // Wait then returns the child's own result
+			}
 			return cancel()
 		}
 	}
 	return c
 }
 
-// explains reports whether the end of the context alone has caused an error of Wait.
+// sourceFile identifies the default Cancel, because functions cannot be compared, and the name of a
+// closure changes when its function is inlined.
+func sourceFile(function any) string {
+	pc := reflect.ValueOf(function).Pointer()
+	file, _ := runtime.FuncForPC(pc).FileLine(pc)
+	return file
+}
+
+// explains reports whether the test's own Cancel alone has caused an error of Wait.
 func (c *commandContext) explains(err error) bool {
 	state := c.cmd.ProcessState
-	// Windows reports a kill as an exit status.
-	bySignal := runtime.GOOS == "windows" || state == nil || !state.Exited() || terminated(state)
-	return c.ended.Load() && (bySignal || errors.Is(err, context.Canceled))
+	bySignal := state != nil && !faulted(state) && (!state.Exited() || terminated(state))
+	return c.ownCancel.Load() && (bySignal || errors.Is(err, context.Canceled))
 }
-
-// unknownStatus says that the context has ended the child without a shutdown, or returns "". err is
-// the result of Wait.
-func (c *commandContext) unknownStatus(err error) string {
-	state := c.cmd.ProcessState
-	if !c.explains(err) || state == nil || state.Success() || terminated(state) {
-		return ""
-	}
-	return fmt.Sprintf("the context of its command has ended it without a shutdown (%s); "+
-		"create the command with exec.Command, because the end of the test stops the process", state)
-}
-
-// timedOut reports whether the context's deadline has ended the child. Call it at most once.
-func (c *commandContext) timedOut() bool {
-	return c.ended.Load() && errors.Is(c.contextErr(), context.DeadlineExceeded)
-}
-
-// contextErr returns the error of the context if that has ended, and an unrelated error otherwise.
-// It starts no process: Start checks the context first, and then rejects the environment.
-func (c *commandContext) contextErr() error { return c.unstarted.Start() }

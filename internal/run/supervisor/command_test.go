@@ -182,8 +182,7 @@ func TestCtrlCEndsTheChildren(t *testing.T) {
 func TestCallOfCancelStartsNoSecondChild(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), self("").Path, "-test.run=^$")
 	cmd.Cancel = func() error { return nil }
-	own := observeContext(cmd)
+	own := observeContext(cmd, nil)
 	require.NoError(t, cmd.Cancel())
-	require.False(t, own.timedOut())
 	require.Nil(t, own.unstarted.Process)
 }

@@ -2,7 +2,6 @@ package supervisor
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -19,7 +18,8 @@ type Incarnation struct {
 
 	program                Program
 	cfg                    *Config
-	term, running, alive   context.Context
+	term                   *term
+	running, alive         context.Context
 	cancelRun, cancelAlive context.CancelFunc
 
 	hasChild      atomic.Bool               // it runs a command
@@ -53,10 +53,10 @@ type situation struct {
 	strict   bool // any error fails the test
 }
 
-func newIncarnation(number int, term context.Context, cfg *Config) *Incarnation {
+func newIncarnation(number int, term *term, cfg *Config) *Incarnation {
 	in := &Incarnation{Number: number, Label: goroutines.NewLabel(), cfg: cfg, term: term}
 	in.returned, in.handled = make(chan struct{}), make(chan struct{})
-	in.running, in.cancelRun = context.WithCancel(term)
+	in.running, in.cancelRun = context.WithCancel(term.ctx)
 	in.alive, in.cancelAlive = context.WithCancel(context.Background())
 	return in
 }
@@ -65,7 +65,10 @@ func newIncarnation(number int, term context.Context, cfg *Config) *Incarnation 
 func (in *Incarnation) Context() context.Context { return in.alive }
 
 // Stopping reports whether Stop was called, so that no incarnation will follow this one.
-func (in *Incarnation) Stopping() bool { return context.Cause(in.term) == errStopped }
+func (in *Incarnation) Stopping() bool {
+	cause := context.Cause(in.term.ctx)
+	return cause == errStopped || cause == errContextCanceled
+}
 
 // ToldToStop reports whether the incarnation is asked to stop gracefully, for good or for a restart,
 // while the test runs. It is true before the application's context shows it.
@@ -80,14 +83,6 @@ func (in *Incarnation) Crash() { in.end(true) }
 // Crashed reports whether a crash has ended the incarnation.
 func (in *Incarnation) Crashed() bool { return in.crashed.Load() }
 
-// ErrAfterCrash returns what a crashed function has returned, unless that is only a cancellation.
-func (in *Incarnation) ErrAfterCrash() error {
-	if in.HasChild() || !concurrent.Closed(in.returned) || in.err == nil || onlyCancellation(in.err) {
-		return nil
-	}
-	return in.err
-}
-
 // HasChild reports whether the incarnation has begun to run a command.
 func (in *Incarnation) HasChild() bool { return in.hasChild.Load() }
 
@@ -95,7 +90,7 @@ func (in *Incarnation) HasChild() bool { return in.hasChild.Load() }
 func (in *Incarnation) Output() string { return in.output.String() }
 
 // TermEnded is closed when the whole application is told to stop, restart or crash.
-func (in *Incarnation) TermEnded() <-chan struct{} { return in.term.Done() }
+func (in *Incarnation) TermEnded() <-chan struct{} { return in.term.ctx.Done() }
 
 // Redeploy asks the incarnation to stop gracefully. The supervisor starts the next one whatever it
 // returns, unless the application is stopping.
@@ -159,9 +154,15 @@ func (in *Incarnation) noteReturn() {
 	now := in.situation()
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if !in.Crashed() && !errors.As(in.err, new(canceledError)) && !mayBeCancellation(in.err) {
+	if !in.Crashed() && !in.returnedCancellation() {
 		in.failedIn = &now
 	}
+}
+
+// returnedCancellation ignores a panic and a child's failure, whose text can end with anything.
+func (in *Incarnation) returnedCancellation() bool {
+	_, panicked := in.err.(*panicError)
+	return in.err != nil && !panicked && !in.HasChild() && isCancellation(in.err)
 }
 
 // failure returns the situation in which the function has failed, or nil.
@@ -177,9 +178,6 @@ func (in *Incarnation) noteHandled() {
 		close(in.handled)
 	}
 }
-
-// HasFinished reports whether the function has returned nil.
-func (in *Incarnation) HasFinished() bool { return concurrent.Closed(in.returned) && in.err == nil }
 
 // panicError is the result of a function that did not return.
 type panicError struct{ text string }

@@ -76,6 +76,8 @@ func (c *Config) errorsFail() bool { return c.ErrorsFail != nil && c.ErrorsFail(
 type Program struct {
 	// Run does the work until ctx is canceled.
 	Run func(ctx context.Context) error
+	// AnnounceStop is called before a stop that the context of its command begins.
+	AnnounceStop func()
 	// Drain runs before CutOff if Run returned without a crash.
 	Drain func()
 	// CutOff disconnects the incarnation for good. It must not block.
@@ -121,6 +123,8 @@ const (
 	errStopped   ending = "the process is stopping"
 	errRestarted ending = "the process is restarting"
 	errCrashed   ending = "the process crashed"
+
+	errContextCanceled ending = "the context of the command was canceled"
 )
 
 // New returns a supervisor whose application is not running. Restart starts it.
@@ -167,7 +171,7 @@ func (s *Supervisor) Err() error {
 
 // Stop cancels the application's context and waits for it. After StopLimit it crashes the
 // application and returns an error. A child on Windows is killed after stopGrace instead, which is
-// no error.
+// no error. The cleanups of an incarnation that has ended have no limit.
 func (s *Supervisor) Stop() error { return s.stop(errStopped) }
 
 func (s *Supervisor) stop(cause error) error {
@@ -183,8 +187,13 @@ func (s *Supervisor) stop(cause error) error {
 	if concurrent.Closed(t.done) { // select chooses at random if the limit has passed too
 		return nil
 	}
+	_, in := s.state()
+	if isCleaningUp := in != nil && in.alive.Err() != nil; isCleaningUp {
+		<-t.done
+		return nil
+	}
 	// StopLimit may be shorter than the grace period.
-	if _, in := s.state(); in != nil && in.mayIgnoreStop() && concurrent.ClosedWithin(t.done, s.cfg.stopGrace+killGrace) {
+	if in != nil && in.mayIgnoreStop() && concurrent.ClosedWithin(t.done, s.cfg.stopGrace+killGrace) {
 		return nil
 	}
 	stuck := &StuckError{waited: min(s.cfg.StopLimit, time.Since(began).Round(time.Millisecond))}
@@ -258,11 +267,11 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 		number = previous.Number + 1
 		previous.program.Replaced()
 	}
-	in := newIncarnation(number, t.ctx, &s.cfg)
+	in := newIncarnation(number, t, &s.cfg)
 	var err error
 	if in.program, err = s.cfg.Open(in); err != nil {
 		in.cancelRun()
-		s.noteFailure(err, false)
+		s.noteFailure(err, true)
 		return nil, err
 	}
 	s.mu.Lock()

@@ -3,7 +3,6 @@
 package supervisor
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -66,7 +65,7 @@ func (s stopAfterExit) Write(p []byte) (int, error) {
 }
 
 func TestStopAfterAFailureKeepsTheError(t *testing.T) {
-	in := newIncarnation(1, context.Background(), &Config{Ending: func() bool { return false }})
+	in := newIncarnation(1, newTerm(), &Config{Ending: func() bool { return false }})
 	cmd := exec.Command("/bin/sh", "-c", "echo fatal; exit 3")
 	cmd.Stdout = stopAfterExit{in}
 	require.ErrorContains(t, in.RunCommand(in.running, cmd), "exit status 3")

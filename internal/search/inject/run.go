@@ -71,7 +71,7 @@ func (r *Run) run() {
 			if !r.Bubble && t.Failed() {
 				go func() {
 					if !concurrent.ClosedWithin(ended, stopGrace) {
-						k.Close()
+						core.Of(k).Abort()
 					}
 				}()
 			}
