@@ -76,11 +76,10 @@ func TestTimestampZero(t *testing.T) {
 	events.RequireRecords(t, fk.InOrder(fk.V("zero").At(time.UnixMilli(0)), fk.V("none").At(longAgo), fk.V("one").At(time.UnixMilli(1))))
 	require.Empty(t, log.Logs())
 
-	for i, zero := range []string{`0`, `"1970-01-01T00:00:00Z"`} {
+	for _, zero := range []string{`0`, `"1970-01-01T00:00:00Z"`} {
 		events.Load(strings.NewReader(strings.Repeat(`{"value": "seed", "timestamp": `+zero+"}\n", 2)))
-		events.RequireRecords(t, fk.InOrder(fk.V("seed").At(longAgo), fk.V("seed").At(longAgo)))
-		require.Len(t, log.Logs(), i+1)
-		require.Contains(t, log.Logs()[i], "line 1: the timestamp 0 (the start of 1970) is replaced with the current time")
+		events.RequireRecords(t, fk.InOrder(fk.V("seed").At(time.UnixMilli(0)), fk.V("seed").At(time.UnixMilli(0))))
 	}
+	require.Empty(t, log.Logs())
 	require.Empty(t, log.End())
 }

@@ -19,9 +19,10 @@ import (
 //
 // The objects may be on one line each, indented or in an array, and they may be plain events; see
 // [TopicHandle.LoadFormat]. Partitions and timestamps are kept where given; offsets are assigned
-// again. The timestamp 0 means the current time, and logs a warning. If a record is invalid, the
-// error gives its line and nothing is loaded; [TopicHandle.Produce] lists the cases in which records
-// remain after an error. See docs/seeding.md for the format.
+// again. If a record has a timestamp, the topic gets retention.ms=-1, unless the test has set a
+// retention time. If a record is invalid, the error gives its line and nothing is loaded;
+// [TopicHandle.Produce] lists the cases in which records remain after an error. See docs/seeding.md
+// for the format.
 func (t *TopicHandle) Load(r io.Reader) error {
 	t.k.helper.Helper()
 	return t.k.reportWrite(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))

@@ -35,10 +35,12 @@ type loader struct {
 
 	roundRobinStart, roundRobinOffset int32 // of records without a key
 	loaded, expired, asText           int   // counts of records, for hints
+	hasTimestamps                     bool
 }
 
 type pendingRecord struct {
 	partitionlog.Record
+	hasTimestamp  bool
 	partition     int32
 	line, element int
 }
@@ -87,8 +89,10 @@ func (l *loader) add(r *jsonl.Record) error {
 		return &jsonl.LineError{Line: r.Line, Element: r.Element, Err: err}
 	}
 	record := partitionlog.Record{Key: r.Key, Value: r.Value, Headers: r.Headers}
-	if !r.Timestamp.IsZero() {
-		if record.Timestamp = r.Timestamp.UnixMilli(); record.Timestamp != 0 && record.Timestamp < l.expiry {
+	hasTimestamp := !r.Timestamp.IsZero()
+	if hasTimestamp {
+		l.hasTimestamps = true
+		if record.Timestamp = r.Timestamp.UnixMilli(); record.Timestamp < l.expiry {
 			l.expired++
 		}
 	}
@@ -98,7 +102,7 @@ func (l *loader) add(r *jsonl.Record) error {
 		l.asText++
 	}
 	l.loaded++
-	l.pending = append(l.pending, pendingRecord{record, partition, r.Line, r.Element})
+	l.pending = append(l.pending, pendingRecord{record, hasTimestamp, partition, r.Line, r.Element})
 	l.pendingBytes += len(r.Key) + len(r.Value)
 	for _, h := range r.Headers {
 		l.pendingBytes += len(h.Key) + len(h.Value)
@@ -130,7 +134,9 @@ func (l *loader) stage() error {
 	l.pending, l.pendingBytes = l.pending[:0], 0
 	now := l.t.k.Now().UnixMilli()
 	for i := range pending {
-		pending[i].Timestamp = cmp.Or(pending[i].Timestamp, now) // in a file, 0 means the present
+		if !pending[i].hasTimestamp {
+			pending[i].Timestamp = now
+		}
 	}
 	if l.t.k.IsReal() {
 		for _, r := range pending {
@@ -168,8 +174,20 @@ func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 	return batchErr
 }
 
-// commit appends the staged records.
+// commit appends the staged records. Their timestamps age with the calendar, so the default
+// retention must not apply to them.
 func (l *loader) commit() error {
-	l.t.advanceRoundRobin(l.roundRobinOffset, l.partitions)
-	return l.t.write(l.batches, l.records)
+	t := l.t
+	t.k.helper.Helper()
+	t.advanceRoundRobin(l.roundRobinOffset, l.partitions)
+	write := func() error { return t.write(l.batches, l.records) }
+	if !l.hasTimestamps {
+		return write()
+	}
+	isLifted, err := t.k.core.KeepRecords(t.name, write)
+	if isLifted && l.expired > 0 && t.k.tb != nil { // it explains a test that waits for their deletion
+		t.k.hint(fmt.Sprintf("Load has set retention.ms=-1 on topic %q to keep %s; to test retention, set retention.ms on the topic",
+			t.name, count(l.expired, "old record")))
+	}
+	return err
 }

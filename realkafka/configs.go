@@ -43,6 +43,17 @@ func (c *cluster) SetTopicConfig(topic, key string, value *string) error {
 	return c.awaitApplied(topic)
 }
 
+// HasDefaultRetention reports false if it cannot read the topic's configs.
+func (c *cluster) HasDefaultRetention(topic string) bool {
+	var configs map[string]topicConfig
+	err := c.retry(func(ctx context.Context) (err error) {
+		configs, err = describeConfigs(ctx, c.client, topic, "cleanup.policy", "retention.ms")
+		return err
+	})
+	limit, deletes := configs["retention.ms"], slices.Contains(canonical(orEmpty(configs["cleanup.policy"].Value)), "delete")
+	return err == nil && deletes && limit.Source != kmsg.ConfigSourceDynamicTopicConfig && orEmpty(limit.Value) != "-1"
+}
+
 // awaitApplied waits until the brokers' logs use the configs that the brokers describe. A broker
 // describes a change slightly before it applies it, but it finishes one change before it describes
 // the next. So awaitApplied makes another change that has no effect: it sets a config to the value

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -82,7 +83,25 @@ func TestProduceKeepsTimestampZero(t *testing.T) {
 	records := topic.AwaitCount(t, 3)
 	require.Zero(t, records[0].Timestamp.UnixMilli())
 	require.False(t, records[1].Timestamp.Before(before))
-	require.False(t, records[2].Timestamp.Before(before))
+	require.Zero(t, records[2].Timestamp.UnixMilli())
+}
+
+func TestLoadLiftsOnlyTheDefaultRetention(t *testing.T) {
+	t.Parallel()
+	k := start(t, fk.Topic("default", 1), fk.Topic("own", 1, fk.With("retention.ms", "86400000")), fk.Topic("plain", 1))
+	k.Topic("default").Load(strings.NewReader(`{"value": "v", "timestamp": "2020-01-01T00:00:00Z"}`))
+	k.Topic("own").Load(strings.NewReader(`{"value": "v", "timestamp": "2020-01-01T00:00:00Z"}`))
+	k.Topic("plain").Load(strings.NewReader(`{"value": "v"}`))
+
+	client, err := kgo.NewClient(kgo.SeedBrokers(k.Addrs()...))
+	require.NoError(t, err)
+	defer client.Close()
+	for topic, want := range map[string]string{"default": "-1", "own": "86400000", "plain": "604800000"} {
+		described, err := kadm.NewClient(client).DescribeTopicConfigs(t.Context(), k.Topic(topic).Name())
+		require.NoError(t, err)
+		i := slices.IndexFunc(described[0].Configs, func(c kadm.Config) bool { return c.Key == "retention.ms" })
+		require.Equal(t, want, described[0].Configs[i].MaybeValue(), topic)
+	}
 }
 
 func TestInvalidNameIsAMissingTopic(t *testing.T) {

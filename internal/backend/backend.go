@@ -44,6 +44,9 @@ type Backend interface {
 	VisibleTopics() []string
 	GrowTopic(topic string, n int) error
 	SetTopicConfig(topic, key string, value *string) error
+	// HasDefaultRetention reports whether a topic deletes old records although the user has set no
+	// time limit. On a real cluster, only the topic's own config is the user's.
+	HasDefaultRetention(topic string) bool
 	Partitions(topic string) (int32, error)
 	CheckPartition(topic string, partition int32) error
 	Leader(topic string, partition int32) (int32, error)

@@ -44,6 +44,11 @@ func (e Embedded) SetTopicConfig(topic, key string, value *string) error {
 	return e.Meta.SetTopicConfig(topic, key, value)
 }
 
+func (e Embedded) HasDefaultRetention(topic string) bool {
+	t := e.Meta.Load().Topic(topic)
+	return t != nil && t.Configs.CleanupPolicyDelete && t.Configs.RetentionMs >= 0 && !t.Configs.RetentionMsSet
+}
+
 func (e Embedded) Partitions(topic string) (int32, error) { return e.Meta.Partitions(topic) }
 
 func (e Embedded) CheckPartition(topic string, partition int32) error {

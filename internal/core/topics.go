@@ -64,7 +64,6 @@ func (c *Cluster) TopicDefaults() (autoCreate bool, partitions int) {
 // configs.
 type Retention struct {
 	Ms, Bytes int64 // negative for no limit, and for a topic that is only compacted
-	DefaultMs bool  // no config sets the time limit
 }
 
 // Retention returns the retention of a topic. A missing topic has no limits.
@@ -73,5 +72,17 @@ func (c *Cluster) Retention(topic string) Retention {
 	if t == nil || !t.Configs.CleanupPolicyDelete {
 		return Retention{Ms: -1, Bytes: -1}
 	}
-	return Retention{Ms: t.Configs.RetentionMs, Bytes: t.Configs.RetentionBytes, DefaultMs: !t.Configs.RetentionMsSet}
+	return Retention{Ms: t.Configs.RetentionMs, Bytes: t.Configs.RetentionBytes}
+}
+
+// KeepRecords removes the default time limit from a topic, and calls load. If load stores nothing,
+// the topic gets its limit back. KeepRecords reports whether it has left the topic without the limit.
+func (c *Cluster) KeepRecords(topic string, load func() error) (isLifted bool, err error) {
+	// A real cluster's policy may forbid the change, which recent records do not need.
+	isLifted = c.Backend.HasDefaultRetention(topic) && c.Backend.SetTopicConfig(topic, "retention.ms", new("-1")) == nil
+	if err = load(); isLifted && err != nil && !IsPartialWrite(err) {
+		_ = c.Backend.SetTopicConfig(topic, "retention.ms", nil) // err matters more
+		return false, err
+	}
+	return isLifted, err
 }

@@ -145,9 +145,6 @@ func (r *Reader) set(record *Record, f field) (err error) {
 		record.Headers, err = r.headers(f.value)
 	case "timestamp", "ts":
 		record.Timestamp, err = r.timestamp(f.value)
-		if record.Timestamp.UnixMilli() == 0 {
-			r.warn(warnEpoch, "the timestamp 0 (the start of 1970) is replaced with the current time; omit the timestamp, or use 1 ms or later")
-		}
 	case "partition":
 		record.Partition, err = parsePartition(f.value)
 	case "topic":

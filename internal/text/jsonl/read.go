@@ -81,7 +81,6 @@ const (
 	warnUnit
 	warnLossy
 	warnArrays
-	warnEpoch
 )
 
 func (r *Reader) warn(kind warning, format string, args ...any) {

@@ -153,11 +153,12 @@ func TestManyRecordsKeepTheirOrder(t *testing.T) {
 
 func TestProduceWarnings(t *testing.T) {
 	t.Parallel()
-	f := start(t, fakekafka.Topic("orders", 1))
+	f := start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("daily", 1, fakekafka.With("retention.ms", "86400000")))
 	for _, c := range [][3]string{
 		{"orders", `{"key":"k","value":"v"}`, "input for -json"},
 		{"orders", "{\n}", "input for -json"},
-		{"orders -json", `{"value":"v","timestamp":"2001-01-01T00:00:00Z"}`, "retention.ms"},
+		{"daily -json", `{"value":"v","timestamp":"2001-01-01T00:00:00Z"}`, "retention.ms"},
+		{"daily -json", `{"value":"v","timestamp":0}`, "retention.ms"},
 		{"orders -json", `{"payload":{"id":1},"value_schema_id":1}`, "no subject that encodes it"},
 		{"ordres", "v", `created topic "ordres" with 1 partition; did you mean "orders"?`},
 	} {
@@ -167,6 +168,8 @@ func TestProduceWarnings(t *testing.T) {
 	}
 	_, notes, _ := f.run(t, `{"id":1,"value":2}`, "produce orders")
 	require.NotContains(t, notes, "warning")
+	_, notes, _ = f.run(t, `{"value":"v","timestamp":"2001-01-01T00:00:00Z"}`, "produce orders -json")
+	require.NotContains(t, notes, "warning", "the default retention is lifted")
 
 	_, _, err := start(t, fakekafka.AutoCreateTopics(false)).run(t, "v", "produce t")
 	require.ErrorContains(t, err, "auto.create.topics.enable")

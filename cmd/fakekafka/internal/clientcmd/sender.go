@@ -85,8 +85,7 @@ func (s *sender) add(r jsonl.Record) error {
 	}
 	s.checkDecoded(r.Line, "key", r.KeyForm)
 	s.checkDecoded(r.Line, "value", r.ValueForm)
-	isPresent := r.Timestamp.IsZero() || r.Timestamp.UnixMilli() == 0
-	if !isPresent && (s.oldest.IsZero() || r.Timestamp.Before(s.oldest)) {
+	if !r.Timestamp.IsZero() && (s.oldest.IsZero() || r.Timestamp.Before(s.oldest)) {
 		s.oldest = r.Timestamp
 	}
 	text, err := r.MarshalJSON()
@@ -233,7 +232,7 @@ func (s *sender) send(batch []encoded) error {
 
 // checkRetention warns if the topic can delete the produced records at once, because of their age.
 func (s *sender) checkRetention() {
-	if s.oldest.UnixMilli() <= 0 || s.produced == 0 {
+	if s.oldest.UnixMilli() < 0 || s.produced == 0 {
 		return
 	}
 	var response topicConfigs

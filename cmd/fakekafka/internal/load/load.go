@@ -134,7 +134,7 @@ func (in *Input) Loaded(topic string) (records int64, isNamed bool) {
 // each creates each topic and calls load for it. It starts the schema registry after a dump of the
 // registry's own topic, and before the records that the registry encodes.
 func (in *Input) each(k *fakekafka.Cluster, startRegistry func() error, load func(*topicLoad, *fakekafka.TopicHandle, fakekafka.TopicInfo) error) error {
-	// New topics have the same defaults. If keepingRecords has to change one, the later ones are
+	// New topics have the same defaults. If KeepRecords has to change one, the later ones are
 	// created with that config, which halves the work.
 	newTopicsExpire := false
 	one := func(name string) error {
@@ -148,7 +148,7 @@ func (in *Input) each(k *fakekafka.Cluster, startRegistry func() error, load fun
 		if err != nil {
 			return err
 		}
-		newTopicsExpire = newTopicsExpire || isNew && hasDefaultTimeLimit(topic)
+		newTopicsExpire = newTopicsExpire || isNew && core.Of(k).Backend.HasDefaultRetention(name)
 		return load(t, topic, info)
 	}
 	if in.topics[schemas.Topic] != nil {
@@ -194,7 +194,9 @@ func (in *Input) produce(topic *fakekafka.TopicHandle, count int, next recordSou
 	if count == 0 {
 		return nil
 	}
-	err := keepingRecords(topic, func() error { return core.Of(topic).Load(topic.Name(), core.EncoderOf(topic), next) })
+	// Records without timestamps are kept too, because a data directory outlives seven days.
+	c := core.Of(topic)
+	_, err := c.KeepRecords(topic.Name(), func() error { return c.Load(topic.Name(), core.EncoderOf(topic), next) })
 	if rejected := (*jsonl.LineError)(nil); errors.As(err, &rejected) {
 		path, line := in.origin(rejected.Line)
 		return fmt.Errorf("-load %s: %w", path, &jsonl.LineError{Line: line, Element: rejected.Element, Err: rejected.Err})

@@ -9,28 +9,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// keepingRecords removes Kafka's default time limit from a topic, and calls load. Seed files often
-// have old timestamps, and a data directory outlives seven days. If load stores nothing, the topic
-// gets its limit back.
-func keepingRecords(topic *fakekafka.TopicHandle, load func() error) error {
-	if !hasDefaultTimeLimit(topic) {
-		return load()
-	}
-	if err := topic.SetConfig("retention.ms", "-1"); err != nil {
-		return err
-	}
-	err := load()
-	if err != nil && !core.IsPartialWrite(err) {
-		_ = core.Of(topic).Backend.SetTopicConfig(topic.Name(), "retention.ms", nil) // err matters more
-	}
-	return err
-}
-
-func hasDefaultTimeLimit(topic *fakekafka.TopicHandle) bool {
-	r := core.Of(topic).Retention(topic.Name())
-	return r.Ms >= 0 && r.DefaultMs
-}
-
 // warnOfRetention warns if retention will delete a topic's records.
 func warnOfRetention(topic *fakekafka.TopicHandle, log *slog.Logger) {
 	warn := func(config string, limit int64) {
