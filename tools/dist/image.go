@@ -17,6 +17,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/types"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // imageName starts with localhost, so that no engine looks for it in a public registry.
@@ -48,7 +50,7 @@ func (r *release) image(t target, binary []byte) (artifact, error) {
 		Config: v1.Config{
 			Entrypoint:   []string{entrypoint},
 			User:         "1000:1000", // as in the Apache and Confluent images
-			Env:          []string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/home/appuser"},
+			Env:          []string{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/home/appuser", dockerimage.OwnImageVariable + "=1"},
 			WorkingDir:   "/home/appuser",
 			ExposedPorts: map[string]struct{}{"9092/tcp": {}},
 			Labels: map[string]string{

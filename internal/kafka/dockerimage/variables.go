@@ -15,6 +15,10 @@ const (
 	BitnamiPrefix = "KAFKA_CFG_"
 )
 
+// OwnImageVariable is set in fakekafka's own image. The broker's ports may be published there, so it
+// binds every interface even if it advertises only localhost.
+const OwnImageVariable = "FAKEKAFKA_IN_IMAGE"
+
 // Variables are the variables of a container, by name. An empty one counts as unset.
 type Variables map[string]string
 

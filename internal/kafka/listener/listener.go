@@ -93,6 +93,12 @@ func (a Addr) Wildcard() bool {
 	return a.Host == "" || err == nil && ip.IsUnspecified()
 }
 
+// Loopback reports whether only this machine can reach the host.
+func (a Addr) Loopback() bool {
+	ip, err := netip.ParseAddr(a.Host)
+	return strings.EqualFold(a.Host, "localhost") || err == nil && ip.IsLoopback()
+}
+
 // offset adds n to a fixed port.
 func (a Addr) offset(n int32) Addr {
 	if a.Port != 0 {

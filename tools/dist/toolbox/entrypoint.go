@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
 const brokerPath = "/usr/bin/fakekafka"
@@ -31,7 +32,7 @@ func entrypoint(args []string) int {
 	default:
 		code = 126
 	}
-	fmt.Fprintln(os.Stderr, "fakekafka:", err)
+	fmt.Fprintln(os.Stderr, "fakekafka:", secrets.Hide(err.Error()))
 	return code
 }
 
@@ -59,12 +60,15 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 		return slices.ContainsFunc(flags, func(arg string) bool { return strings.Contains(arg, setting+"=") })
 	}
 	command, env = []string{brokerPath, "-env"}, environ
+	if vars[dockerimage.OwnImageVariable] == "" { // a start script has cleared the image's environment
+		env = append(slices.Clip(env), dockerimage.OwnImageVariable+"=1")
+	}
 
 	dir := dataDirOf(vars)
 	if !given("data-dir") {
 		command = append(command, "-data-dir", dir)
 		// These variables can name other directories than the one that has the data.
-		env = slices.DeleteFunc(slices.Clone(environ), func(pair string) bool {
+		env = slices.DeleteFunc(slices.Clone(env), func(pair string) bool {
 			return dockerimage.ReadVariables([]string{pair}).Setting(logDirSettings...) != ""
 		})
 	}

@@ -30,6 +30,9 @@ func TestBrokerCommand(t *testing.T) {
 		if got, want := strings.Join(command, " "), "/usr/bin/fakekafka -env "+c.want; got != want {
 			t.Errorf("environment %q, flags %q:\n got %s\nwant %s", c.env, c.flags, got, want)
 		}
+		if !slices.Contains(env, dockerimage.OwnImageVariable+"=1") {
+			t.Error("the broker may bind loopback, which published ports cannot reach")
+		}
 		if slices.Contains(env, "KAFKA_LOG_DIRS=/a,/b") {
 			t.Error("the broker still gets KAFKA_LOG_DIRS")
 		}

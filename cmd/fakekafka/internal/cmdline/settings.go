@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -85,6 +86,10 @@ func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *sl
 		warnOfFreePorts(listeners, flags.Listen, log)
 	}
 	f.checkContainer(set, freePorts, log)
+	if os.Getenv(dockerimage.OwnImageVariable) == "" && set.BindLoopback(flags) {
+		log.Info("the settings advertise only loopback, so the broker listens only there; " +
+			"in a container with published ports, give the listeners the host 0.0.0.0, as in KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092")
+	}
 	image.Lenient, image.HasDataDir = true, f.server.DataDir != ""
 	spec, err := set.Describe(clusterspec.Spec{}, image, flags, log)
 	if !freePorts && len(flags.Listeners) == 0 && spec.Settings["listeners"].Value == "" {
@@ -120,10 +125,7 @@ func (f *Flags) checkContainer(set settings.Set, freePorts bool, log *slog.Logge
 	if !f.settings.env || freePorts || f.listeners.listen != "" || len(f.listeners.named) > 0 {
 		return
 	}
-	isOpen := func(l listener.Listener) bool {
-		ip := net.ParseIP(l.Bind.Host)
-		return l.Bind.Host != "localhost" && !ip.IsLoopback()
-	}
+	isOpen := func(l listener.Listener) bool { return !l.Bind.Loopback() }
 	listeners := set.Listeners(nil, clusterspec.Spec{})
 	if len(listeners) > 0 && f.listeners.port != "" {
 		listeners[0].Bind.Host = "localhost"

@@ -113,17 +113,64 @@ func (s Set) UseFreePorts() (changed bool) {
 	return changed
 }
 
+// BindLoopback moves the listeners that variables give no host to loopback. It does so only if every
+// listener advertises loopback, and neither a setting nor a flag binds another address. It reports
+// whether it has moved one.
+func (s Set) BindLoopback(flags clusterspec.Spec) (changed bool) {
+	e := s["listeners"]
+	if isFromVariables := e.files != nil && !e.inFile; !isFromVariables {
+		return false
+	}
+	// The flags decide the protocol and the port of a listener that has a legacy form.
+	resolved := maps.Clone(s)
+	resolved.yieldTo(flags, slog.New(slog.DiscardHandler))
+	options := resolved.listenerOptions(nil, flags)
+	options.Listen, options.Advertise = flags.Listen, flags.Advertise
+	options.Config["advertised.listeners"] = resolved.Get("advertised.listeners")
+	listeners, _ := listener.Resolve(options) // the broker reports an error
+	hosts := map[string]string{}
+	for i, l := range listeners {
+		isFromFlag := i == 0 && flags.Listen != "" || i >= len(listeners)-len(flags.Listeners)
+		switch {
+		case l.Bind.Loopback() && (l.Advertise.Host == "" || l.Advertise.Loopback()):
+		case l.Bind.Host != "" || isFromFlag || !l.Advertise.Loopback():
+			return false
+		case strings.HasPrefix(l.Advertise.Host, "127."):
+			hosts[l.Name] = l.Advertise.Host
+		default:
+			hosts[l.Name] = "127.0.0.1" // the command also serves ::1 there
+		}
+	}
+	entries := listener.List(e.value)
+	for i, text := range entries {
+		name, _, _ := strings.Cut(text, "://")
+		if e.legacy && len(listeners) > 0 {
+			name = listeners[0].Name
+		}
+		if host := hosts[strings.ToUpper(strings.TrimSpace(name))]; host != "" {
+			entries[i] = listener.Rebind(text, func(a listener.Addr) listener.Addr { return listener.Addr{Host: host, Port: a.Port} })
+		}
+	}
+	e.value = strings.Join(entries, ",")
+	s["listeners"] = e
+	return len(hosts) > 0
+}
+
 // Listeners returns the listeners of the settings, the named ones and those of the flags. It returns
 // none if the broker will reject them.
 func (s Set) Listeners(named []listener.Spec, flags clusterspec.Spec) []listener.Listener {
+	listeners, _ := listener.Resolve(s.listenerOptions(named, flags))
+	return listeners
+}
+
+func (s Set) listenerOptions(named []listener.Spec, flags clusterspec.Spec) listener.Options {
 	values := map[string]string{}
 	for _, name := range []string{"listeners", "listener.security.protocol.map", "controller.listener.names"} {
 		if e, ok := s[name]; ok {
 			values[name] = e.value
 		}
 	}
-	listeners, _ := listener.Resolve(listener.Options{Config: values, Named: slices.Concat(named, flags.Listeners), TLS: flags.TLS.On, SASL: flags.UsesSASL()})
-	return listeners
+	return listener.Options{Config: values, Named: slices.Concat(named, flags.Listeners), TLS: flags.TLS.On, SASL: flags.UsesSASL()}
 }
 
 func listenerPrefix(name string) string { return "listener.name." + strings.ToLower(name) + "." }
