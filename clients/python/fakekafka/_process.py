@@ -11,6 +11,7 @@ from contextlib import contextmanager, suppress
 from functools import cache
 from importlib import metadata
 from pathlib import Path
+from typing import IO
 
 from fakekafka import _ending
 from fakekafka._broker import Broker
@@ -72,20 +73,10 @@ def start(*flags: str | float | os.PathLike[str]) -> Iterator[Broker]:
     """
     arguments = [_argument(flag) for flag in flags]
     if arguments and not arguments[0].startswith("-"):
-        raise ValueError(f"{arguments[0]!r} is not a flag of the fakekafka command")
+        raise ValueError("the first argument is not a flag of the fakekafka command")
     python = [sys.executable, "-I", "-S", "-c", _COMMAND]
     with tempfile.TemporaryFile() as log:
-        process = subprocess.Popen(
-            [_binary(), "run", *arguments, *python],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=log,
-            env={k: v for k, v in os.environ.items() if k not in _VARIABLES},
-            # After Ctrl-C, clients still need the broker to close. Windows ignores
-            # start_new_session, and only Windows has the flag.
-            start_new_session=True,
-            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
-        )
+        process = _launch([_binary(), "run", *arguments, *python], log)
         broker = None
         try:
             broker = _read_broker(process)
@@ -102,9 +93,29 @@ def start(*flags: str | float | os.PathLike[str]) -> Iterator[Broker]:
         raise RuntimeError(f"fakekafka did not start:\n{text.strip()}")
 
 
+def _launch(command: list[str], log: IO[bytes]) -> subprocess.Popen[bytes]:
+    try:
+        return subprocess.Popen(
+            command,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=log,
+            env={k: v for k, v in os.environ.items() if k not in _VARIABLES},
+            # After Ctrl-C, clients still need the broker to close. Windows ignores
+            # start_new_session, and only Windows has the flag.
+            start_new_session=True,
+            creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
+        )
+    except OSError as error:
+        # pytest would print the arguments of Popen, which may have a password.
+        raise error.with_traceback(None) from None
+
+
 def _argument(flag: str | float | os.PathLike[str]) -> str:
     if isinstance(flag, bool) or not isinstance(flag, (str, int, float, os.PathLike)):
-        raise TypeError(f"a flag is a string, a number or a path, not {flag!r}")
+        # A list or bytes may have a password.
+        what = flag if isinstance(flag, bool | None) else type(flag).__name__
+        raise TypeError(f"a flag is a string, a number or a path, not {what}")
     return os.fspath(flag) if isinstance(flag, os.PathLike) else str(flag)
 
 
@@ -147,6 +158,8 @@ def _stop(process: subprocess.Popen[bytes]) -> bytes:
     try:
         # Closing the input is not enough if a forked process has inherited the pipe.
         return process.communicate(b"\n", timeout=_STOP_SECONDS)[0]
+    except subprocess.TimeoutExpired:  # its text has the flags, and so their passwords
+        raise RuntimeError(f"fakekafka did not stop in {_STOP_SECONDS} s") from None
     finally:
         process.kill()  # does nothing if it has exited
         process.wait()

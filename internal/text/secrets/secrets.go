@@ -3,33 +3,53 @@ package secrets
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
 // Hidden stands for a secret in a message.
 const Hidden = "[hidden]"
 
-// rules match a secret by the text around it. Their groups are that text.
+// secretName matches the end of the name of a setting, variable or flag whose value is a secret.
+const secretName = `(?:password|passwd|token|secret|(?:secret|api)[._-]?key)`
+
+// rules match a secret by the text around it. Their one group that matches is the secret.
 var rules = []*regexp.Regexp{
-	// The user of a URL. Without a password, it is often a token. A URL that was taken for a path
-	// has only one slash left.
-	regexp.MustCompile(`(://|https?:[/\\]\b)(?:[^\s/:@]*:\S*|[^\s/]+)(@)`),
+	// The password of a URL, or else its user, which is then often a token. A URL that was taken for
+	// a path has only one slash left.
+	regexp.MustCompile(`(?:://|https?:[/\\]\b)(?:[^\s/:@]*:(\S+)|([^\s/]+))@`),
 	// USER:PASSWORD@HOST without a scheme. An image's digest and a Windows path do not match.
-	regexp.MustCompile(`(^|[\s"=,/])[^\s"=,/:]+:[^\s/\\]\S*(@(?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5}\b|["\s]|$))`),
-	// A parameter of a URL, a Kafka setting or a JAAS option. Its value may be in quotes, which
-	// are escaped if the message quotes the whole input.
-	regexp.MustCompile(`(?i)((?:password|token|secret|secret\.key)=)(?:"[^"\s][^"]*"|\\".*?\\"|(?:\\.|[^\s"])+)()`),
+	regexp.MustCompile(`(?:^|[\s"=,/])[^\s"=,/:]+:([^\s/\\]\S*)@(?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5}\b|["\s]|$)`),
+	// A parameter of a URL, a Kafka setting, a JAAS option or a variable. Its value may be in quotes,
+	// which are escaped if the message quotes the whole input. Otherwise it ends at the next parameter.
+	regexp.MustCompile(`(?i)` + secretName + `=(?:"([^"\s][^"]*)"|\\"(.*?)\\"|'([^']+)'|((?:\\.|[^\s"])+?)(?:[&;][a-z][\w.-]*=|[';)]*(?:[\s"]|$)))`),
 }
+
+// variable matches a shell's variable. It names a secret without showing it.
+var variable = regexp.MustCompile(`^\$(?:[A-Z_][A-Z\d_]*|\{\w+\})$`)
 
 // Hide replaces the secrets that it recognizes in a text.
 func Hide(text string) string {
 	for _, rule := range rules {
-		text = rule.ReplaceAllStringFunc(text, func(match string) string {
-			if isPrincipal := strings.HasPrefix(strings.TrimLeft(match, ` "=,`), "User:"); isPrincipal {
-				return match // such as User:alice@EXAMPLE.COM
-			}
-			return rule.ReplaceAllString(match, "${1}"+Hidden+"${2}")
-		})
+		text = hideMatches(rule, text)
 	}
 	return text
+}
+
+// hideMatches replaces the group of each match. It continues directly after the group, because the
+// rest of a match can be the name of the next secret.
+func hideMatches(rule *regexp.Regexp, text string) string {
+	var b strings.Builder
+	for m := rule.FindStringSubmatchIndex(text); m != nil; m = rule.FindStringSubmatchIndex(text) {
+		group := slices.DeleteFunc(m[2:], func(i int) bool { return i < 0 })
+		start, end := group[0], group[1]
+		isPrincipal := strings.HasPrefix(strings.TrimLeft(text[m[0]:], ` "=,`), "User:") // such as User:alice@EXAMPLE.COM
+		if isPrincipal || variable.MatchString(text[start:end]) {
+			b.WriteString(text[:end])
+		} else {
+			b.WriteString(text[:start] + Hidden)
+		}
+		text = text[end:]
+	}
+	return b.String() + text
 }

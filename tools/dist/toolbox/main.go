@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
 // A tool writes its result to stdout and warnings to stderr.
@@ -41,6 +43,6 @@ func runTool(name string, args []string, stdout, stderr io.Writer) int {
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
-	fmt.Fprintf(stderr, "%s: %v\n", name, err)
+	fmt.Fprintf(stderr, "%s: %s\n", name, secrets.Hide(err.Error()))
 	return 1
 }

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
 // arity says how many values an option takes.
@@ -77,6 +79,6 @@ func parseOptions(known map[string]arity, args []string, stdout io.Writer) (o op
 // ["CMD", "kafka-topics", "--list", ..., "||", "exit 1"] exist and pass.
 func warnIgnored(stderr io.Writer, args []string) {
 	if len(args) > 0 {
-		fmt.Fprintf(stderr, "warning: ignoring the arguments %q\n", args)
+		fmt.Fprintf(stderr, "warning: ignoring the arguments %q\n", secrets.Known(nil).HideCommand(args))
 	}
 }

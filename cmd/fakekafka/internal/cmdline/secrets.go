@@ -2,16 +2,19 @@ package cmdline
 
 import (
 	"errors"
+	"maps"
 	"os/exec"
 	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
-// This file finds the arguments that may be secrets although no flag has taken them. A space in a
-// password, or a second user after one -user, leaves such an argument.
+// This file knows which flags take secrets. It also finds the arguments that may be secrets although
+// no flag has taken them. A space in a password, or a second user after one -user, leaves such an
+// argument.
 
 var secretFlags = []string{"user", "oauth", "oauth-token", "http-token", "schema-registry-user"}
 
@@ -22,6 +25,34 @@ func (g Given) takesSecret() bool {
 	}
 	name, value, isPair := strings.Cut(g.Value, "=")
 	return !isPair || config.For(nil).Redact(strings.TrimSpace(name), value) != value
+}
+
+// CutSecret splits the flag's value before its password or token. The secret is "" if there is none.
+func (g Given) CutSecret() (public, secret string) {
+	if g.IsBool || !g.takesSecret() {
+		return g.Value, ""
+	}
+	separator := ":" // after a user's name
+	if g.Name == "config" {
+		separator = "="
+	}
+	if i := strings.Index(g.Value, separator); i >= 0 && g.Name != "http-token" {
+		return g.Value[:i+1], g.Value[i+1:]
+	}
+	return "", g.Value
+}
+
+// Secrets returns the passwords and tokens of the flags, and those of a cluster's users.
+func (f *Flags) Secrets(spec clusterspec.Spec) secrets.Known {
+	values := slices.Collect(maps.Keys(spec.Tokens))
+	for _, a := range spec.Users {
+		values = append(values, a.Password)
+	}
+	for _, g := range f.Given {
+		_, secret := g.CutSecret()
+		values = append(values, secret)
+	}
+	return secrets.NewKnown(values...)
 }
 
 // noteStray notes the first of the remaining arguments if it directly follows a flag for a secret.

@@ -48,7 +48,7 @@ func Parse(shared *cmdline.Flags, args []string) (f *Command, err error) {
 	if len(f.config.Command) == 0 {
 		return nil, errors.New("explore needs a command, as in: fakekafka explore -load in=orders.jsonl -out out -- python3 worker.py")
 	}
-	return f, shared.Log.Resolve("info")
+	return f, cmp.Or(f.checkFilledIn(), shared.Log.Resolve("info"))
 }
 
 // settingFlagNames maps the settings that a search mentions to their flags.

@@ -1,30 +1,51 @@
 package explorecmd
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 )
 
-// replayCommand returns the command line of this search with -replay added. It omits -html,
-// so that a replay does not replace the report of the search.
-func (f *Command) replayCommand(program, schedule string) []shell.Line {
+// replayCommand returns the command line of this search with -replay added and its secrets hidden.
+// It omits -html, so that a replay does not replace the report of the search.
+func (f *Command) replayCommand(program, schedule string, known secrets.Known) []shell.Line {
 	if strings.Contains(program, "go-build") { // go run removes its binary
 		program = "fakekafka"
 	}
 	args := []string{"explore"}
 	for _, g := range f.shared.Given {
-		switch {
+		switch public, secret := g.CutSecret(); {
 		case g.Name == "replay" || g.Name == "html":
+		case secret != "":
+			args = append(args, "-"+g.Name, public+secrets.Hidden)
+		case g.Name == "setup" || g.Name == "check":
+			args = append(args, "-"+g.Name, known.HideArgument(g.Value))
 		case !g.IsBool:
-			args = append(args, "-"+g.Name, g.Value)
+			args = append(args, "-"+g.Name, secrets.Hide(g.Value))
 		case g.Value == "true":
 			args = append(args, "-"+g.Name)
 		default:
 			args = append(args, "-"+g.Name+"="+g.Value)
 		}
 	}
-	args = slices.Concat(args, []string{"-replay", schedule, "--"}, f.config.Command)
+	args = slices.Concat(args, []string{"-replay", schedule, "--"}, known.HideCommand(f.config.Command))
 	return shell.Lines(func(sh shell.Shell) string { return sh.Command(program, args...) })
+}
+
+// checkFilledIn rejects a replay command that still lacks a secret. Its worker would fail to log in.
+func (f *Command) checkFilledIn() error {
+	const advice = "%s has " + secrets.Hidden + ", which a replay command prints in place of a password or token; write the secret there"
+	isHidden := func(arg string) bool { return strings.Contains(arg, secrets.Hidden) }
+	for _, g := range f.shared.Given {
+		if isHidden(g.Value) {
+			return fmt.Errorf(advice, "-"+g.Name)
+		}
+	}
+	if slices.ContainsFunc(f.config.Command, isHidden) {
+		return fmt.Errorf(advice, "the worker's command")
+	}
+	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 )
 
@@ -49,6 +50,8 @@ type Config struct {
 	WaitLimit  time.Duration // for catching up, for stopping, and for each shell command
 	Settle     time.Duration // for the work that follows the last commit
 
+	// Secrets are hidden in the worker's command, and in the output of every child.
+	Secrets secrets.Known
 	// ReplayCommand returns the command line that replays a schedule.
 	ReplayCommand func(schedule string) []shell.Line
 	// Notes are lines for the report about what these settings cannot show.
@@ -98,7 +101,7 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	defer s.close()
 
 	scenario := c.Scenario
-	scenario.Name, scenario.Command = strings.Join(c.Command, " "), command{s}
+	scenario.Name, scenario.Command = strings.Join(c.Secrets.HideCommand(c.Command), " "), command{s}
 	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
 	scenario.SeparatesRuns = slices.ContainsFunc(c.Command, perRun.MatchString)
 	if c.DivisibleInput {

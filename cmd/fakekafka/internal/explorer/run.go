@@ -152,7 +152,7 @@ func (r *run) command(p *fakekafka.Process) *exec.Cmd {
 	cmd.Env = vars.environ()
 	p.Cleanup(r.fixed.admit(p, &cmd.Env))
 	output := &lineWriter{emit: func(line string) {
-		line = p.Name() + ": " + line
+		line = p.Name() + ": " + r.Secrets.Hide(line)
 		r.output.add(line)
 		r.t.Log(line)
 		r.Log.Debug(line)

@@ -1,0 +1,53 @@
+//go:build (long || e2e) && unix
+
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
+)
+
+func TestExploreHidesSecrets(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const secret = "horse7"
+	page := filepath.Join(t.TempDir(), "report.html")
+	flags := []string{
+		"-out", "out", "-faults", "crash-after", "-core", "-max-failures", "1", "-html", page, "-log-level", "debug",
+		"-tls", "-user", "alice:" + secret, "-user", "SCRAM-SHA-256=bob:" + secret, "-oauth-token", "carol:" + secret,
+		"-schema-registry", "0", "-schema-registry-user", "dan:" + secret, "-config", "delegation.token.secret.key=" + secret,
+		"-setup", "true postgres://app:" + secret + "@db", "-check", "PGPASSWORD=" + secret + " true",
+	}
+	worker := []string{"--", "sh", "-c", `echo "$@"; exec "$0" worker "$@"`, os.Args[0], "-job", "-commit-first", "-password", secret}
+	search := exploreCommand(t, flags, worker)
+	stdout, stderr := ends(t, search, 1, "FAILURE: worker crashed", "-user 'alice:[hidden]'", "-commit-first -password [hidden]")
+	html, err := os.ReadFile(page)
+	require.NoError(t, err)
+	for _, text := range []string{stdout, stderr, string(html)} {
+		require.NotContains(t, text, secret)
+	}
+
+	_, line, _ := strings.Cut(stdout, "\n  replay: ")
+	line, _, _ = strings.Cut(line, "\n\n")
+	replay := func(line string) *exec.Cmd {
+		cmd := exec.CommandContext(limited(t), "sh", "-c", line)
+		cmd.Env = append(search.Env, "PATH="+filepath.Dir(search.Path)+":"+os.Getenv("PATH"))
+		return cmd
+	}
+	ends(t, replay(line), 2, "-user has [hidden]", "write the secret there")
+	ends(t, replay(strings.ReplaceAll(line, "[hidden]", secret)), 1, regexp.MustCompile(`FAILURE: .*`).FindString(stdout))
+}
+
+func TestExploreHidesAPasswordInTheOutputOfASetup(t *testing.T) {
+	t.Parallel()
+	flags := []string{"-out", "out", "-user", "alice:horse7", "-setup", "echo no login with horse7; false"}
+	ends(t, exploreCommand(t, flags, relayCommand()), 2, "no login with [hidden]")
+}
