@@ -96,6 +96,7 @@ const (
 // testJavaPage puts each variant into its own Java package, so that one Maven run covers them all.
 func testJavaPage(t *testing.T) {
 	const main, test = "src/main/java/billing/", "src/test/java/billing/"
+	const javaProduce, javaFault = `kafka.post("topics/orders/`, `kafka.post("faults", "{\"api\": \"DeleteTopics\", \"action\": \"drop\"}");`
 	invoices := []string{"WorkerTest", "ApplicationTest"}
 	variants := []struct {
 		variant
@@ -112,6 +113,10 @@ func testJavaPage(t *testing.T) {
 			shortLagWait(test + "WorkerTest.java"),
 			shortLagWait(test + "ApplicationTest.java"),
 		}, lagFailure}, invoices},
+		{variant{"unusedfault", []edit{
+			{test + "WorkerTest.java", javaProduce, javaFault + javaProduce},
+			{test + "ApplicationTest.java", javaProduce, javaFault + javaProduce},
+		}, "never acted"}, invoices},
 		{variant{"roundrobin", []edit{
 			{main + "Application.java", "auto.offset.reset=earliest", "partition.assignment.strategy=org.apache.kafka.clients.consumer.RoundRobinAssignor"},
 		}, `(?s)check/assignment.*b: wanted orders 0-5`}, []string{"ScaleInTest"}},
@@ -172,6 +177,10 @@ func testNodePage(t *testing.T) {
 		{name: "as written"},
 		{"wrong value", []edit{{app, "`due: ", "`paid: "}}, valueFailure},
 		{"no commit", []edit{{app, "consumer.run({", "consumer.run({ autoCommit: false,"}, shortLagWait(test)}, lagFailure},
+		{"unused fault", []edit{ // only stop checks it
+			{test, "kafka.endTest(stopBilling)", "stopBilling()"},
+			{test, "  stopBilling = await", `await kafka.post("faults", { api: "DeleteTopics", action: "drop" }); stopBilling = await`},
+		}, "never acted"},
 		{"killed", []edit{{app, "await producer.connect();", `process.kill(process.pid, "SIGKILL");`}}, `SIGKILL`},
 		{"bad flag", []edit{{test, `"-topic"`, `"-topik"`}}, `(?s)-topik.*fakekafka did not start`},
 	}

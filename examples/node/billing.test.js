@@ -5,7 +5,7 @@ import { start } from "./fakekafka.js";
 test("writes an invoice", async (t) => {
   const kafka = await start("-topic", "orders,invoices");
   let stopBilling = async () => {};
-  t.after(() => stopBilling().finally(kafka.stop)); // the clients need the broker to disconnect
+  t.after(() => kafka.endTest(stopBilling).finally(kafka.stop)); // the clients need the broker to disconnect
   stopBilling = await startBilling(kafka.brokers);
 
   await kafka.post("topics/orders/records", { records: [{ key: "ada", value: "12.50" }] });

@@ -14,7 +14,9 @@ export async function start(...flags) {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...process.env, NODE_OPTIONS: "" }, // a preloaded module could print
   });
-  const closed = once(child, "close"); // rejects if the command is missing
+  const closed = once(child, "close").catch((error) => {
+    throw new Error(error.message); // the command is missing; the error itself lists the flags' passwords
+  });
   const [line] = await Promise.race([once(createInterface(child.stdout), "line"), closed]);
   if (typeof line !== "string") throw new Error("fakekafka did not start; see its error above");
   const [bootstrap, url, token] = JSON.parse(line);
@@ -50,15 +52,59 @@ export async function start(...flags) {
     };
   }
 
+  /** @type {string[]} */
+  let reported = []; // until a reset, check/faults also lists the faults of earlier tests
+
+  /** Throws if a fault never acted, or if there are other problems. @param {string[]} problems */
+  async function check(problems) {
+    const unused = await send("GET", "check/faults").then(
+      () => [],
+      (error) => error.message.replace("check/faults: ", "").split("\n"),
+    );
+    for (const line of reported) {
+      if (unused.includes(line)) unused.splice(unused.indexOf(line), 1);
+    }
+    reported.push(...unused);
+    if (unused.length > 0) problems.push(...unused, 'A fault that need not act takes "optional": true.');
+    if (problems.length > 0) throw new Error(problems.join("\n"));
+  }
+
+  /**
+   * Ends all faults, holds, pauses and lockstep, and awaits close. Then it throws if a fault never
+   * acted or a hold was still blocking. @param {() => unknown} close
+   */
+  async function endTest(close = () => {}) {
+    const { still_held } = await send("POST", "release");
+    await close();
+    await check(still_held);
+  }
+
+  /** @param {string} path */
+  async function post(path, body = {}) {
+    if (path !== "reset") return send("POST", path, body);
+    try {
+      await check([]); // the reset forgets the faults
+    } finally {
+      await send("POST", path, body);
+      reported = [];
+    }
+  }
+
   return {
     brokers: bootstrap.split(","),
     get: (/** @type {string} */ path) => send("GET", path),
-    post: (/** @type {string} */ path, body = {}) => send("POST", path, body),
+    post,
     delete: (/** @type {string} */ path) => send("DELETE", path),
     instance,
+    endTest,
+    /** Calls endTest, and stops the broker. */
     async stop() {
-      child.stdin.end();
-      await closed;
+      try {
+        if (url && !child.stdin.writableEnded) await endTest();
+      } finally {
+        child.stdin.end();
+        await closed;
+      }
     },
   };
 }

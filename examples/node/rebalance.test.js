@@ -6,10 +6,7 @@ test("hands its partitions over", async (t) => {
   const kafka = await start("-topic", "orders:4,invoices");
   let stopA = async () => {};
   let stopB = async () => {};
-  t.after(async () => {
-    await kafka.post("release"); // ends lockstep, which could block a disconnect
-    await Promise.all([stopA(), stopB()]).finally(kafka.stop);
-  });
+  t.after(() => kafka.endTest(() => Promise.all([stopA(), stopB()])).finally(kafka.stop));
   await kafka.post("groups/billing/lockstep");
   await kafka.post("groups/billing/expect-members", { members: 2 });
   const a = await kafka.instance("a");

@@ -1,12 +1,15 @@
 package billing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
@@ -39,6 +42,32 @@ class HelperTest {
     assertEquals(1, members().size(), "a crashed consumer cannot leave");
     assertNotEquals(a.bootstrap(), kafka.instance(name).bootstrap());
     assertEquals(0, members().size());
+
+    checksFaultsAndHolds();
+  }
+
+  private void checksFaultsAndHolds() throws Exception {
+    var drop = "{\"api\": \"Produce\", \"action\": \"drop\"}";
+    kafka.post("faults", drop);
+    fails("never acted", kafka::endTest);
+    kafka.endTest(); // each fault fails one test
+    for (var i = 0; i < 2; i++) {
+      kafka.post("faults", drop);
+      fails("\"optional\": true", () -> kafka.post("reset", "{}"));
+    }
+    kafka.post("faults", drop.replace("}", ", \"optional\": true}"));
+    kafka.endTest();
+
+    var hold = kafka.post("faults", "{\"api\": \"JoinGroup\", \"action\": \"hold\"}").get("id");
+    var service = run(kafka.instance("held"));
+    kafka.get("faults/" + hold + "/wait/held?timeout=60s");
+    fails("still holds", () -> kafka.endTest(service));
+    assertFalse(service.isActive());
+  }
+
+  private static void fails(String text, Executable call) {
+    var message = assertThrows(AssertionError.class, call).getMessage();
+    assertTrue(message.contains(text), message);
   }
 
   private JsonNode members() throws Exception {

@@ -1,6 +1,7 @@
 // Tests the parts of the helper that the tests of node.md do not reach.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { inspect } from "node:util";
 import { Kafka, logLevel } from "kafkajs";
 import { start } from "./fakekafka.js";
 
@@ -26,6 +27,14 @@ test("removes a fault, and stops, crashes and restarts an instance", async (t) =
   const { id } = await kafka.post("faults", { api: "Produce", action: "drop" });
   await kafka.delete(`faults/${id}`);
   assert.deepEqual((await kafka.get("faults")).faults, []);
+  await assert.rejects(kafka.endTest(), /never acted.*"optional": true/s);
+  await kafka.endTest(); // each fault fails one test
+  for (let i = 0; i < 2; i++) {
+    await kafka.post("faults", { api: "Produce", action: "drop" });
+    await assert.rejects(kafka.post("reset"), /never acted/);
+  }
+  await kafka.post("faults", { api: "Produce", action: "drop", optional: true });
+  await kafka.endTest();
   await assert.rejects(kafka.delete("topics/unknown"), /topics\/unknown: /);
 
   const name = "eu/a +ü?";
@@ -51,4 +60,13 @@ test("removes a fault, and stops, crashes and restarts an instance", async (t) =
   assert.equal((await members()).length, 1, "a crashed consumer cannot leave");
   assert.notDeepEqual((await kafka.instance(name)).brokers, a.brokers);
   assert.deepEqual(await members(), []);
+
+  const hold = await kafka.post("faults", { api: "Metadata", action: "hold" });
+  const producer = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING }).producer();
+  const connected = producer.connect().then(() => producer.send({ topic: "orders", messages: [{ value: "v" }] }));
+  await kafka.get(`faults/${hold.id}/wait/held?timeout=60s`);
+  await assert.rejects(kafka.endTest(() => connected.then(producer.disconnect)), /still holds/);
+
+  process.env.PATH = "";
+  await assert.rejects(start("-user", "alice:horse7"), (error) => /ENOENT/.test(`${error}`) && !inspect(error).includes("horse7"));
 });

@@ -1,5 +1,6 @@
 package billing;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -12,6 +13,11 @@ class ApplicationTest {
   @DynamicPropertySource
   static void connect(DynamicPropertyRegistry properties) {
     properties.add("spring.kafka.bootstrap-servers", kafka::bootstrap);
+  }
+
+  @AfterEach
+  void end() throws Exception {
+    kafka.endTest();
   }
 
   @Test

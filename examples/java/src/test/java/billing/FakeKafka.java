@@ -14,8 +14,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A broker on free ports. It stops at close, or when the JVM ends. */
-record FakeKafka(Process process, String bootstrap, String url, String token) {
+final class FakeKafka {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  private final Process process;
+  private final String bootstrap, url, token;
+  // Until a reset, check/faults also lists the faults of earlier tests.
+  private final List<String> reported = new ArrayList<>();
+  private boolean closed;
+
+  private FakeKafka(Process process, String bootstrap, String url, String token) {
+    this.process = process;
+    this.bootstrap = bootstrap;
+    this.url = url;
+    this.token = token;
+  }
 
   static FakeKafka start(String... flags) {
     var command = new ArrayList<>(List.of("fakekafka", "run"));
@@ -34,6 +47,10 @@ record FakeKafka(Process process, String bootstrap, String url, String token) {
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  String bootstrap() {
+    return bootstrap;
   }
 
   /** Returns an address for one copy of a service. Call it before each start. */
@@ -64,7 +81,13 @@ record FakeKafka(Process process, String bootstrap, String url, String token) {
   }
 
   JsonNode post(String path, String json) throws Exception {
-    return send(path, HttpRequest.newBuilder().POST(BodyPublishers.ofString(json)));
+    var unused = path.equals("reset") ? unusedFaults() : List.<String>of(); // it forgets them
+    var body = send(path, HttpRequest.newBuilder().POST(BodyPublishers.ofString(json)));
+    if (path.equals("reset")) {
+      reported.clear();
+    }
+    failFor(unused);
+    return body;
   }
 
   JsonNode delete(String path) throws Exception {
@@ -82,8 +105,51 @@ record FakeKafka(Process process, String bootstrap, String url, String token) {
     return body;
   }
 
+  /**
+   * Ends all faults, holds, pauses and lockstep, and closes the clients. Then it fails if a fault
+   * never acted or a hold was still blocking.
+   */
+  void endTest(AutoCloseable... clients) throws Exception {
+    var problems = new ArrayList<String>();
+    post("release", "{}").get("still_held").forEach(hold -> problems.add(hold.asString()));
+    for (var client : clients) {
+      client.close();
+    }
+    problems.addAll(unusedFaults());
+    failFor(problems);
+  }
+
+  /** Calls endTest, and stops the broker. */
   void close() throws Exception {
-    process.getOutputStream().close();
-    process.waitFor();
+    try {
+      if (!closed && !url.isEmpty()) {
+        endTest();
+      }
+    } finally {
+      closed = true;
+      process.getOutputStream().close();
+      process.waitFor();
+    }
+  }
+
+  private List<String> unusedFaults() throws Exception {
+    var unused = new ArrayList<String>();
+    try {
+      get("check/faults");
+    } catch (AssertionError e) {
+      e.getMessage().replace("check/faults: ", "").lines().forEach(unused::add);
+    }
+    reported.forEach(unused::remove);
+    reported.addAll(unused);
+    if (!unused.isEmpty()) {
+      unused.add("A fault that need not act takes \"optional\": true.");
+    }
+    return unused;
+  }
+
+  private static void failFor(List<String> problems) {
+    if (!problems.isEmpty()) {
+      throw new AssertionError(String.join("\n", problems));
+    }
   }
 }

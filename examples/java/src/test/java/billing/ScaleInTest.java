@@ -36,7 +36,6 @@ class ScaleInTest {
 
   @AfterEach
   void stop() throws Exception {
-    kafka.post("release", "{}"); // ends lockstep, which could block a close
-    services.forEach(ConfigurableApplicationContext::close);
+    kafka.endTest(services.toArray(AutoCloseable[]::new));
   }
 }
