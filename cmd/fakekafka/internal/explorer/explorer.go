@@ -102,7 +102,7 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 
 	scenario := c.Scenario
 	scenario.Name, scenario.Command = strings.Join(c.Secrets.HideCommand(c.Command), " "), command{s}
-	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
+	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit), fakekafka.RestartOnError())
 	scenario.SeparatesRuns = slices.ContainsFunc(c.Command, perRun.MatchString)
 	if c.DivisibleInput {
 		scenario.StartLate = command{s}.startLate

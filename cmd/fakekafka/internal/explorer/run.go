@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
 )
@@ -175,7 +176,7 @@ func (r *run) crashWorkers() {
 
 // kill ends the child processes of the run from outside, after the search's context has ended.
 func (r *run) kill() {
-	r.k.Close()
+	core.Of(r.k).Abort()
 	r.shell.Lock()
 	defer r.shell.Unlock()
 }
