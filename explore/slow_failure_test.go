@@ -41,6 +41,7 @@ func TestFailedCleanRunShowsItsTimelineAndOneStack(t *testing.T) {
 			panic("broken")
 		}
 	}, nil))
+	s.Options = append(s.Options, fakekafka.RestartOnError())
 	text := faketb.Run(t, func(t testing.TB) { explore.Search(t, s) })
 	require.Contains(t, text, "2nd DescribeGroups")
 	require.Equal(t, 1, strings.Count(text, "debug.Stack()"))

@@ -40,7 +40,7 @@ func TestPartitionsAreUnreadAfterTheirProcessEnds(t *testing.T) {
 	} {
 		t.Run(label, func(t *testing.T) {
 			root, _ := start(t, 1)
-			k := root.Scope(t, fakekafka.Topic("t", 2))
+			k := root.Scope(t, fakekafka.Topic("t", 2), fakekafka.RestartOnError())
 			app, r := runUntilStopped(k, c.result), NewRecorder(k, "g")
 			joinFrom(t, k, app.Process().Bootstrap(), "old")
 			require.Empty(t, r.Chart().Unread)

@@ -39,7 +39,7 @@ func (c command) Start(t testing.TB, k *fakekafka.Cluster) judge.Workload {
 }
 
 func underCommand(c Config) Config {
-	c.Command = command{test: c.Test}
+	c.Command, c.Options = command{test: c.Test}, append(c.Options, fakekafka.RestartOnError())
 	return c
 }
 
