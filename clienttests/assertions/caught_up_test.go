@@ -107,7 +107,7 @@ func TestTransactionDelaysWaitsOnlyWhileItsProcessCanEndIt(t *testing.T) {
 				f.g.AwaitLag(t, 0)
 				_, committed := f.g.Committed("in", 0)
 				require.Equal(t, name == "committed", committed)
-			})
+			}, fakekafka.RestartOnError()) // a cleanup closes the writer's client during its held commit
 		})
 	}
 }
@@ -297,7 +297,7 @@ func TestWorkerThatLeavesBeforeItFailsIsNotIdle(t *testing.T) {
 		f.fill(1)
 		f.k.AwaitIdle(t)
 		f.g.RequireCommitted(t, "in", 0, 1)
-	})
+	}, fakekafka.RestartOnError())
 }
 
 func TestProcessMayRestartAsAStandby(t *testing.T) {

@@ -24,7 +24,7 @@ func TestRulesForEveryTypeOfGroup(t *testing.T) {
 		for _, groupType := range []string{"classic", "consumer", "share"} {
 			t.Run(rule.name+"/"+groupType, func(t *testing.T) {
 				inBubble(t, func(t *testing.T, f fixture) { rule.test(t, typedFixture{f, groupType}) },
-					fakekafka.Topic("other", 1), fakekafka.Config("offsets.topic.num.partitions", "1"),
+					fakekafka.RestartOnError(), fakekafka.Topic("other", 1), fakekafka.Config("offsets.topic.num.partitions", "1"),
 					fakekafka.Config("transaction.state.log.num.partitions", "1"),
 					fakekafka.Config("share.coordinator.state.topic.num.partitions", "1"))
 			})

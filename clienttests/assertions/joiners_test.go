@@ -16,9 +16,9 @@ import (
 )
 
 // overTCP returns a parallel test in real time, with a second input topic.
-func overTCP(t *testing.T) relayTest {
+func overTCP(t *testing.T, opts ...fk.Option) relayTest {
 	t.Parallel()
-	k := fk.Start(t, fk.Topic("orders", 1), fk.Topic("refunds", 1), fk.Topic("receipts", 1), fk.WaitLimit(time.Minute))
+	k := fk.Start(t, append(opts, fk.Topic("orders", 1), fk.Topic("refunds", 1), fk.Topic("receipts", 1), fk.WaitLimit(time.Minute))...)
 	return relayTest{t, k, k.Group("billing")}
 }
 
@@ -146,7 +146,7 @@ func TestAwaitFetchingPassesWithoutAProcessThatNeverJoins(t *testing.T) {
 }
 
 func TestOnlyTheTestsRestartRenewsTheTimeToJoin(t *testing.T) {
-	r := overTCP(t)
+	r := overTCP(t, fk.RestartOnError())
 	r.start("a")
 	r.g.AwaitFetching(t)
 	b := r.k.Go("b", func(context.Context, *fk.Process) error { return errors.New("bad setting") })

@@ -11,7 +11,8 @@ import (
 
 func TestOutage(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.WaitLimit(time.Minute))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1),
+		fakekafka.WaitLimit(time.Minute), fakekafka.RestartOnError())
 	startWorker(k, "worker")
 	k.Group("billing").AwaitFetching(t)
 
