@@ -18,7 +18,7 @@ import (
 
 var client = adaptertest.Client{
 	Producer: func(c adaptertest.Conn) (func(...string) error, func(), error) {
-		w := &kafka.Writer{Topic: c.Topic, RequiredAcks: kafka.RequireAll}
+		w := &kafka.Writer{Topic: c.Topic, RequiredAcks: kafka.RequireAll, BatchTimeout: time.Millisecond}
 		kafkagotest.ConfigureWriter(c.Target, c.ID, w, c.Options...)
 		return func(values ...string) error {
 			var messages []kafka.Message
@@ -109,14 +109,11 @@ func TestWriterKeepsApplicationSettings(t *testing.T) {
 	k := fk.Start(t)
 	shared := &kafka.Transport{MetadataTTL: time.Hour, TLS: &tls.Config{}, SASL: plain.Mechanism{}}
 	w := &kafka.Writer{Topic: "orders", MaxAttempts: 2, Async: true, Transport: shared}
-	kafkagotest.ConfigureWriter(k, "producer", w, fk.KeepTimers())
+	kafkagotest.ConfigureWriter(k, "producer", w)
 	requireEqual(t, w.Transport, &kafka.Transport{MetadataTTL: time.Hour, ClientID: "producer"})
 	requireEqual(t, shared.ClientID, "")
 	requireEqual(t, []any{w.Addr, w.Topic, w.MaxAttempts, w.Async, w.RequiredAcks, w.Balancer, w.BatchTimeout},
 		[]any{kafka.TCP(k.Addrs()...), "orders", 2, true, kafka.RequireNone, nil, time.Duration(0)})
-
-	kafkagotest.ConfigureWriter(k, "producer", w)
-	requireEqual(t, w.BatchTimeout, time.Millisecond)
 }
 
 func TestRealClusterKeepsSecurity(t *testing.T) {

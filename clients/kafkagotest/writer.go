@@ -2,20 +2,19 @@ package kafkagotest
 
 import (
 	"reflect"
-	"time"
 
 	"github.com/segmentio/kafka-go"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// ConfigureWriter points w at a cluster, a scope or a process. It sets the address, a short batch
-// timeout, and a new transport with the client ID, TLS and SASL, which w.Close closes. Call it after
-// the application has filled in w, and before the first write.
+// ConfigureWriter points w at a cluster, a scope or a process. It sets the address, and a new
+// transport with the client ID, TLS and SASL, which w.Close closes. Call it after the application
+// has filled in w, and before the first write.
 //
 // The transport keeps the other settings of a *kafka.Transport, and replaces any other RoundTripper.
-// Acks, balancer, compression and retries stay the application's. [fakekafka.KeepTimers] keeps its
-// batch timeout too.
+// Batching, acks, balancer, compression and retries stay the application's. A write that does not
+// fill a batch therefore waits for BatchTimeout, which is 1 s by default.
 func ConfigureWriter(target fakekafka.Target, clientID string, w *kafka.Writer, opts ...fakekafka.ClientOption) {
 	c := target.ClientConfig(clientID, opts...)
 	transport := ownTransport(w)
@@ -31,9 +30,6 @@ func ConfigureWriter(target fakekafka.Target, clientID string, w *kafka.Writer, 
 	}
 	if c.InBubble {
 		adaptToBubble()
-	}
-	if c.ShortTimers {
-		shorten(&w.BatchTimeout, time.Millisecond)
 	}
 }
 

@@ -28,7 +28,9 @@ func TestFaults(t *testing.T) {
 			Name: "a commit outlasts a short outage", Scenarios: "^outage/busy member/(200ms|900ms|2s)$",
 		})
 	}
-	client().TestFaults(t, adaptertest.Matrix{Differences: differences})
+	// After its linger, a producer asks for its ID even without a leader, and holds a mutex during the
+	// backoff. The wall clock's timers find the new leader within that backoff, and then need the mutex.
+	client().TestFaults(t, adaptertest.Matrix{Freezes: "^no leader/new producer/.*/wall$", Differences: differences})
 }
 
 // looksUpCoordinatorAfterDialError is false for v1.19, the oldest supported franz-go. The function

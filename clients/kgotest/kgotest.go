@@ -22,9 +22,9 @@ import (
 // that franz-go adds SASL mechanisms to earlier ones and rejects DialTLSConfig beside a dialer. For
 // a TLS configuration of your own, use kgo.Dialer(k.TLSDialer(config)).
 //
-// Acks, idempotence, commit mode, offset reset, isolation, balancers and retry counts stay the
-// application's. [fakekafka.KeepTimers] keeps its timers too. If the application limits RecordRetries,
-// add kgo.MetadataMinAge(5*time.Second), which is the default, or they are used up sooner.
+// Batching, acks, idempotence, commit mode, offset reset, isolation, balancers and retry counts stay
+// the application's. [fakekafka.KeepTimers] keeps its timers too. If the application limits
+// RecordRetries, add kgo.MetadataMinAge(5*time.Second), which is the default, or they are used up sooner.
 func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOption) []kgo.Opt {
 	c := target.ClientConfig(clientID, opts...)
 	all := []kgo.Opt{kgo.SeedBrokers(c.Addrs...), kgo.ClientID(c.ClientID)}
@@ -45,7 +45,7 @@ func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOpti
 		all = append(all, shortTimers(c)...)
 	}
 	if c.InBubble {
-		all = append(all, kgo.WithDecompressor(newDecompressor()))
+		all = append(all, kgo.WithHooks(zstdReplacer{}))
 	}
 	return all[:len(all):len(all)] // callers append to the result, perhaps more than once
 }
@@ -61,7 +61,6 @@ func shortTimers(c fakekafka.ClientConfig) []kgo.Opt {
 		kgo.MetadataMinAge(tick),
 		kgo.WithHooks(&topicPacer{minAge: tick}),
 		kgo.FetchMaxWait(tick),
-		kgo.ProducerLinger(0),
 	}
 	// An automatic commit during a rebalance waits for a mutex, which stops a bubble's clock.
 	if !c.InBubble {

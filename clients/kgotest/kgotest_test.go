@@ -124,13 +124,14 @@ func TestOnlyTimersChange(t *testing.T) {
 	defaults := newClient(t, nil, kgo.SeedBrokers(k.Addrs()...))
 	short, kept := newClient(t, kgotest.Opts(k, "a")), newClient(t, kgotest.Opts(k, "b", fk.KeepTimers()))
 	for _, name := range strings.Fields(`RequiredAcks DisableIdempotentWrite DisableAutoCommit GreedyAutoCommit AutoCommitMarks
-		ConsumeResetOffset FetchIsolationLevel Balancers RecordRetries RequestRetries UnknownTopicRetries SessionTimeout`) {
+		ConsumeResetOffset FetchIsolationLevel Balancers RecordRetries RequestRetries UnknownTopicRetries SessionTimeout
+		ProducerLinger ProducerBatchMaxBytes MaxBufferedRecords`) {
 		want, got := defaults.OptValue(name), short.OptValue(name)
 		if want == nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
 	}
-	for _, name := range strings.Fields("HeartbeatInterval MetadataMinAge FetchMaxWait AutoCommitInterval ProducerLinger") {
+	for _, name := range strings.Fields("HeartbeatInterval MetadataMinAge FetchMaxWait AutoCommitInterval") {
 		if got := short.OptValue(name).(time.Duration); got > 100*time.Millisecond {
 			t.Errorf("%s is %v", name, got)
 		}

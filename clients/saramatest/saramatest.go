@@ -19,9 +19,9 @@ import (
 // SASL and short timers, and returns the addresses to pass to sarama's constructors. Call it after
 // the application has filled in config.
 //
-// Acks, idempotence, commit mode, offset reset, isolation, strategies, and the counts and backoffs
-// of limited retries stay the application's. [fakekafka.KeepTimers] keeps all its timers. In a
-// synctest bubble, leave Consumer.MaxWaitTime and MetricRegistry as Configure sets them.
+// Batching, acks, idempotence, commit mode, offset reset, isolation, strategies, and the counts and
+// backoffs of limited retries stay the application's. [fakekafka.KeepTimers] keeps all its timers.
+// In a synctest bubble, leave Consumer.MaxWaitTime and MetricRegistry as Configure sets them.
 func Configure(target fakekafka.Target, clientID string, config *sarama.Config, opts ...fakekafka.ClientOption) (addrs []string) {
 	c := target.ClientConfig(clientID, opts...)
 	if config == nil {

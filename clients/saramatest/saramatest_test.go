@@ -149,6 +149,15 @@ func TestKeepsApplicationSettings(t *testing.T) {
 	requireEqual(t, saramatest.Configure(k, "worker", nil), k.Addrs())
 }
 
+func TestKeepsBatching(t *testing.T) {
+	t.Parallel()
+	config := sarama.NewConfig()
+	config.Producer.Flush.Frequency, config.Producer.Flush.Messages = time.Minute, 100
+	want := config.Producer.Flush
+	saramatest.Configure(adaptertest.Fixed{ShortTimers: true}, "worker", config)
+	requireEqual(t, config.Producer.Flush, want)
+}
+
 func TestKeepsBackoffOfReportedErrors(t *testing.T) {
 	t.Parallel()
 	config := sarama.NewConfig()

@@ -28,7 +28,6 @@ func shortenTimers(config *sarama.Config, c fakekafka.ClientConfig) {
 	}
 	shorten(&consumer.Offsets.AutoCommit.Interval, tick)
 	shorten(&consumer.MaxWaitTime, fetchWait)
-	shorten(&config.Producer.Flush.Frequency, time.Millisecond)
 	// Older releases have no Retry.Max and retry forever.
 	limit := reflect.ValueOf(consumer.Retry).FieldByName("Max")
 	if (!limit.IsValid() || limit.IsZero()) && !consumer.Return.Errors {

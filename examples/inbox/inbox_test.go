@@ -54,7 +54,7 @@ func withProxy(apply pgxApply) service {
 		kafkagotest.ConfigureReader(p, "ledger", &config)
 		reader := kafka.NewReader(config)
 		defer reader.Close()
-		writer := &kafka.Writer{RequiredAcks: kafka.RequireAll}
+		writer := &kafka.Writer{RequiredAcks: kafka.RequireAll, BatchTimeout: time.Millisecond}
 		kafkagotest.ConfigureWriter(p, "ledger", writer)
 		defer writer.Close()
 		return pgxService{db, reader, writer}.run(ctx, p.Context(), apply)

@@ -20,7 +20,7 @@ func AllFaults() bool { return *allFaults }
 // for names such as "outage/idle member/6s".
 type Matrix struct {
 	// Freezes matches the scenarios that cannot run in a bubble, because the client holds a mutex
-	// while it waits.
+	// while it waits. These names end with the kind of timers, such as "/wall".
 	Freezes string
 	// Differences are those that docs/clients.md lists.
 	Differences []Difference
@@ -50,10 +50,11 @@ func (cl Client) TestFaults(t *testing.T, m Matrix) {
 	differs := map[string]bool{} // by the name of a difference
 	for _, s := range scenarios() {
 		name := fmt.Sprintf("%s/%s/%v", s.fault.name, s.role, s.duration)
-		if matches(m.Freezes, name) {
+		withTimers := fmt.Sprintf("%s/%s", name, s.timers)
+		if matches(m.Freezes, withTimers) {
 			continue
 		}
-		t.Run(fmt.Sprintf("%s/%s", name, s.timers), func(t *testing.T) {
+		t.Run(withTimers, func(t *testing.T) {
 			i := slices.IndexFunc(m.Differences, func(d Difference) bool { return matches(d.Scenarios, name) })
 			if i < 0 {
 				cl.requireSameOutcome(t, s, afterHeartbeat)

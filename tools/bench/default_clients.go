@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/segmentio/kafka-go"
@@ -58,6 +59,7 @@ func kafkaGoProduce(ctx context.Context, to wiring, topic string, keys []string)
 	defer transport.CloseIdleConnections()
 	w := &kafka.Writer{Addr: kafka.TCP(to.addr), Topic: topic, Transport: transport}
 	if to.target != nil {
+		w.BatchTimeout = time.Millisecond // the adapter leaves it to the application
 		kafkagotest.ConfigureWriter(to.target, "producer", w)
 	}
 	defer w.Close()
