@@ -140,6 +140,9 @@ func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
 	}
 	all = append(all, c.hiddenTopics(w.Topic))
+	if w.Unfinished && w.For != Members {
+		all = append(all, c.slowWriters())
+	}
 	traces := c.Broker.ClientTraces(c.Scope)
 	needsClient := w.Group == "" // any process may be the one that has work to do
 	inputs := map[string]bool{}
