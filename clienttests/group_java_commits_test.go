@@ -43,7 +43,7 @@ func TestJavaCommitsBeforeItsHandlerUnderKIP848(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()
 		require.NoError(t, m.until(ctx, "a record", func() bool { return m.seen[strconv.FormatInt(offset, 10)] > 0 }))
-		time.Sleep(15 * time.Millisecond)
+		time.Sleep(105 * time.Millisecond)
 		committed, _ := g.Committed("orders", 0)
 		g.MarkHandled("orders", 0, offset)
 		return committed > offset
@@ -70,13 +70,13 @@ func TestJavaCommitsBeforeItsHandlerUnderKIP848(t *testing.T) {
 	})
 	t.Run("KeepTimers", func(t *testing.T) {
 		g, m := start(t, "own", fakekafka.KeepTimers())
-		for offset := range int64(20) {
+		for offset := range int64(5) {
 			require.False(t, handle(t, g, m, offset))
 			require.NoError(t, j.say("handled", m.name))
 		}
-		handle(t, g, m, 20)
+		handle(t, g, m, 5)
 		stop(t, m)
-		g.RequireCommitted(t, "orders", 0, 21)
+		g.RequireCommitted(t, "orders", 0, 6)
 		g.RequireHandled(t)
 	})
 }

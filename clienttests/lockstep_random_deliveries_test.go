@@ -112,7 +112,7 @@ func (r *scriptRun) catchUp() {
 		r.g.AwaitFetching(r.t)
 		r.produceToAll()
 	}
-	if !r.isNative() || r.random.IntN(2) == 0 || neverIdle.applies(r.deployment) {
+	if !r.isNative() || r.random.IntN(2) == 0 || (r.delays != nil && neverIdle.applies(r.deployment)) {
 		r.g.AwaitLag(r.t, 0)
 	} else {
 		r.k.AwaitIdle(r.t)
@@ -132,8 +132,8 @@ func (r *scriptRun) requireCorrectDeliveries() {
 		return
 	}
 	r.g.RequireNothingSkipped(r.t)
-	// The scripts do not avoid these two causes, so that the other assertions still meet them.
-	if r.mayCommitBackwards || heartbeatTimesOut.applies(r.deployment) {
+	// The scripts do not avoid this cause, so that the other assertions still meet it.
+	if r.mayCommitBackwards {
 		for _, finding := range r.g.UnsafeCommits() {
 			require.Contains(r.t, finding, "backwards from offset")
 		}

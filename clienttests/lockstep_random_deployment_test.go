@@ -113,9 +113,6 @@ func drawDeployment(seed int, clients []matrixClient) deployment {
 	if d.isNative() {
 		d.application = drawApplication(random)
 	}
-	if heartbeatsPileUp.applies(d) { // on a busy machine, many members need no delay for that
-		d.sizes = []int{1}
-	}
 	if d.bug != noBug {
 		d.topics = d.topics[:1] // see noteSent
 	}
@@ -127,7 +124,7 @@ func drawApplication(random *rand.Rand) application {
 		commits:        choose(random, autoCommits, asyncCommits, syncCommits),
 		work:           choose(random, 0, 0, 30*time.Millisecond),
 		marks:          choose(random, false, true),
-		shortTimers:    choose(random, false, false, true), // they take five times the CPU time
+		shortTimers:    choose(random, false, false, true), // they take more CPU time
 		ownIDs:         choose(random, false, true),
 		addsPartitions: choose(random, false, true),
 	}
@@ -187,14 +184,7 @@ func (r *scriptRun) stallRequests() {
 		fakekafka.Metadata, fakekafka.FindCoordinator, fakekafka.JoinGroup, fakekafka.SyncGroup, fakekafka.LeaveGroup, fakekafka.Heartbeat,
 		fakekafka.ConsumerGroupHeartbeat, fakekafka.OffsetFetch, fakekafka.ListOffsets, fakekafka.OffsetCommit,
 	} {
-		// These requests come every 10 ms, so a delay of each would be longer than their interval.
-		isFrequent := (api == fakekafka.OffsetCommit && commitsPileUp.applies(r.deployment)) ||
-			(api == fakekafka.Heartbeat && heartbeatsPileUp.applies(r.deployment))
-		r.k.On(api).Optional().Before(func(*fakekafka.Call) {
-			if !isFrequent || rand.N(30) == 0 {
-				r.delays.stall()
-			}
-		})
+		r.k.On(api).Optional().Before(func(*fakekafka.Call) { r.delays.stall() })
 	}
 }
 

@@ -26,9 +26,7 @@ const (
 	offsetFetchNotRepeated exclusion = "never reads a partition if the coordinator fails before"
 	fetchesLostPartition   exclusion = "can keep fetching a partition that it loses"
 	followersRejoin        exclusion = "followers also rejoin for a new partition"
-	commitsPileUp          exclusion = "slow commits pile up"
 	commitsOvertake        exclusion = "a newer one can overtake them"
-	heartbeatTimesOut      exclusion = "A heartbeat that waits 5 s behind them times out"
 	storesBeforeHandler    exclusion = "stores a record's offset before the handler runs"
 	closeWithPendingEvent  exclusion = "With a rebalance event pending, `Close` can block"
 	closeAfterUnsubscribe  exclusion = "After `Unsubscribe`, `Close` does not leave"
@@ -36,7 +34,6 @@ const (
 	stickyWithRandomIDs    exclusion = "depends on the hashes of member IDs"
 	restartBeforeSync      exclusion = "if its broker restarts before it has read its assignment"
 	rejoinAfterRebootstrap exclusion = "can rejoin after all brokers were down"
-	heartbeatsPileUp       exclusion = "slow heartbeats also pile up"
 	discardsFirstJoin      exclusion = "can discard the response to its first JoinGroup"
 	removalBeforeOffsets   exclusion = "can throw `UnknownMemberIdException`"
 	commitRacesWithPoll    exclusion = "can include records that `poll` has just returned"
@@ -64,18 +61,10 @@ var exclusions = map[exclusion]func(deployment) bool{
 	commitsOvertake: func(d deployment) bool {
 		return d.isNative() && d.client.name != "Java KIP-848" && d.commits != syncCommits
 	},
-	commitsPileUp: func(d deployment) bool {
-		isJavas := d.library() == javaLibrary && d.commits == autoCommits && !d.usesKIP848()
-		return d.shortTimers && (isJavas || (d.library() == librdkafkaLibrary && d.commits != syncCommits))
-	},
-	heartbeatTimesOut: func(d deployment) bool {
-		return d.client.name == "librdkafka KIP-848" && d.shortTimers && d.commits != syncCommits
-	},
 
 	stickyWithRandomIDs:    clientIs("Java cooperative-sticky"),
 	restartBeforeSync:      func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
 	rejoinAfterRebootstrap: func(d deployment) bool { return d.library() == javaLibrary && !d.usesKIP848() },
-	heartbeatsPileUp:       func(d deployment) bool { return d.library() == javaLibrary && d.shortTimers && !d.usesKIP848() },
 	discardsFirstJoin:      func(d deployment) bool { return d.library() == javaLibrary && d.static && !d.usesKIP848() },
 	removalBeforeOffsets:   clientIs("Java KIP-848"),
 	commitRacesWithPoll:    func(d deployment) bool { return d.client.name == "Java KIP-848" && d.commits == autoCommits },

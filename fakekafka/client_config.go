@@ -38,7 +38,8 @@ type ClientConfig struct {
 	KeepSASL bool
 	// Real is [Cluster.IsReal]. The application's own TLS settings apply there.
 	Real bool
-	// ShortTimers asks for short heartbeat intervals, fetch waits and batching delays.
+	// ShortTimers asks for short heartbeat intervals, commit intervals and fetch waits. It does not
+	// apply to a producer's batching.
 	ShortTimers bool
 	// InBubble means that the client runs in a testing/synctest bubble. Waiting is free there, and
 	// frequent timers only cost CPU time.

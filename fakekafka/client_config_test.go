@@ -67,8 +67,26 @@ func TestClientPropertiesOnlyShortenTimers(t *testing.T) {
 		}
 	}
 	app["heartbeat.interval.ms"] = "1000"
-	timers := map[string]string{"heartbeat.interval.ms": "10", "fetch.wait.max.ms": "5"}
+	timers := map[string]string{"heartbeat.interval.ms": "100", "fetch.wait.max.ms": "5"}
 	require.Subset(t, c.Librdkafka(app), timers)
+}
+
+func TestClientPropertiesCommitEvery100Milliseconds(t *testing.T) {
+	t.Parallel()
+	c, app := fk.Start(t).ClientConfig("a"), map[string]string{"group.id": "billing"}
+	require.Equal(t, "100", c.Librdkafka(app)["auto.commit.interval.ms"])
+	require.Equal(t, "100", c.Java(app)["auto.commit.interval.ms"])
+}
+
+func TestClientPropertiesKeepBatching(t *testing.T) {
+	t.Parallel()
+	c := fk.Start(t).ClientConfig("a")
+	for _, app := range []map[string]string{nil, {"acks": "1"}, {"linger.ms": "2000"}, {"queue.buffering.max.ms": "2000"}} {
+		for _, p := range []map[string]string{c.Librdkafka(app), c.Java(app)} {
+			require.Equal(t, app["linger.ms"], p["linger.ms"])
+			require.Equal(t, app["queue.buffering.max.ms"], p["queue.buffering.max.ms"])
+		}
+	}
 }
 
 // Java 4.3.1 and librdkafka throw an error for a heartbeat interval with any of these settings.
@@ -84,7 +102,7 @@ func TestClientPropertiesOmitARejectedHeartbeatInterval(t *testing.T) {
 		require.NotContains(t, c.Java(app), "heartbeat.interval.ms", key)
 		require.NotContains(t, c.Librdkafka(app), "heartbeat.interval.ms", key)
 	}
-	require.Equal(t, "10", c.Java(map[string]string{"group.id": "billing"})["heartbeat.interval.ms"])
+	require.Equal(t, "100", c.Java(map[string]string{"group.id": "billing"})["heartbeat.interval.ms"])
 }
 
 func TestClientPropertiesKeepTokenForValidator(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 
 // Librdkafka returns the properties for librdkafka and its bindings, such as confluent-kafka-go.
 // They are a copy of app, which may be nil, with the addresses, client ID, TLS and SASL replaced and
-// the timers shortened. Retry counts and backoffs stay the application's.
+// the timers shortened. Batching, retry counts and backoffs stay the application's.
 //
 // KIP-848 and share consumers reject a heartbeat interval. To omit it, put group.protocol or
 // share.acknowledgement.mode into app. The default of the latter is "implicit".
@@ -41,18 +41,11 @@ func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 	default:
 		p["sasl.username"], p["sasl.password"] = c.User, c.Password
 	}
-	if !c.ShortTimers {
-		return p
-	}
-	// librdkafka logs a warning for each property of the other kind of client.
-	_, consumer := app["group.id"]
-	if consumer || len(app) == 0 {
+	// librdkafka logs a warning for each consumer's property that a producer has.
+	_, hasGroup := app["group.id"]
+	if c.ShortTimers && (hasGroup || len(app) == 0) {
 		p.setGroupTimers()
 		p.shorten("fetch.wait.max.ms", 5)
-	}
-	if !consumer {
-		delete(p, "queue.buffering.max.ms") // an alias of linger.ms
-		p["linger.ms"] = "0"
 	}
 	return p
 }
@@ -79,15 +72,15 @@ func (c ClientConfig) Java(app map[string]string) map[string]string {
 	if c.ShortTimers {
 		p.setGroupTimers()
 		p.shorten("fetch.max.wait.ms", 5)
-		p["linger.ms"] = "0"
 	}
 	return p
 }
 
-// The setting for the interval of automatic commits, and the value that the adapters give it.
 const (
-	autoCommitInterval    = "auto.commit.interval.ms"
-	shortAutoCommitMillis = 10
+	autoCommitInterval = "auto.commit.interval.ms"
+	// groupTimerMillis is the interval of heartbeats and automatic commits. These clients send such a
+	// request even if the previous one has no response yet, so at a shorter interval they pile up.
+	groupTimerMillis = 100
 )
 
 type properties map[string]string
@@ -118,9 +111,9 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 }
 
 func (p properties) setGroupTimers() {
-	p.shorten(autoCommitInterval, shortAutoCommitMillis)
+	p.shorten(autoCommitInterval, groupTimerMillis)
 	if !p.usesKIP848() && !p.usesShareGroup() {
-		p.shorten("heartbeat.interval.ms", 10)
+		p.shorten("heartbeat.interval.ms", groupTimerMillis)
 	}
 }
 
@@ -143,7 +136,7 @@ func (c ClientConfig) noteAutoCommits(app map[string]string, p properties) {
 	enabled, err := strconv.ParseBool(strings.TrimSpace(cmp.Or(app["enable.auto.commit"], "true")))
 	var commits journal.AutoCommit
 	if err == nil && enabled && p[autoCommitInterval] != app[autoCommitInterval] {
-		commits = journal.AutoCommit{Interval: shortAutoCommitMillis * time.Millisecond, KIP848: p.usesKIP848()}
+		commits = journal.AutoCommit{Interval: groupTimerMillis * time.Millisecond, KIP848: p.usesKIP848()}
 	}
 	c.k.embeddedNow().Journal.AutoCommits.Set(app["group.id"], cmp.Or(c.process, c.ClientID), commits)
 }

@@ -85,7 +85,7 @@ func (c adapterCase) start(t *testing.T) (*fk.Cluster, *rawMember) {
 var keepTimers = []fk.ClientOption{fk.KeepTimers()}
 
 func TestFailureNamesPiledUpCommits(t *testing.T) {
-	const delay = 100 * time.Millisecond
+	const delay = 200 * time.Millisecond
 	file := newFailureFile(t)
 	librdkafka := adapterCase{software: "librdkafka"}
 	for name, c := range map[string]struct {
@@ -96,7 +96,7 @@ func TestFailureNamesPiledUpCommits(t *testing.T) {
 		shown   bool
 	}{
 		"piled-up":     {librdkafka, delay, 3, 0, true},
-		"short-delay":  {librdkafka, 5 * time.Millisecond, 3, 0, false},
+		"short-delay":  {librdkafka, 50 * time.Millisecond, 3, 0, false},
 		"one-commit":   {librdkafka, delay, 1, 0, false},
 		"ended":        {librdkafka, delay, 3, 2 * time.Second, false},
 		"java":         {adapterCase{software: "apache-kafka-java"}, delay, 3, 0, false},
@@ -115,7 +115,7 @@ func TestFailureNamesPiledUpCommits(t *testing.T) {
 				}
 				time.Sleep(c.idle)
 				if c.shown {
-					f.timeout(name, "every 10ms, which is the adapter's auto.commit.interval.ms; pass fakekafka.KeepTimers()", caughtUp(g))
+					f.timeout(name, "every 100ms, which is the adapter's auto.commit.interval.ms; pass fakekafka.KeepTimers()", caughtUp(g))
 				} else {
 					require.NotContains(t, timeoutMessage(t, caughtUp(g)), "KeepTimers")
 				}
@@ -210,7 +210,7 @@ func TestFailureNamesJavasEarlyCommits(t *testing.T) {
 					g.MarkHandled("orders", 0, 0)
 				}
 				if c.shown {
-					f.assertion(name, "the adapter's auto.commit.interval.ms of 10ms", g.RequireHandled)
+					f.assertion(name, "the adapter's auto.commit.interval.ms of 100ms", g.RequireHandled)
 				} else {
 					require.NotContains(t, failure(t, g.RequireHandled), "KeepTimers")
 				}

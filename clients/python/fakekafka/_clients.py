@@ -1,6 +1,7 @@
 """Settings that connect a Kafka client to the broker and shorten its timers.
 
-Acks, commit mode, offset reset, isolation, assignor and retries stay the client's own.
+Batching, acks, commit mode, offset reset, isolation, assignor and retries stay the
+client's own.
 """
 
 import ssl
@@ -25,15 +26,13 @@ def librdkafka(
     bootstrap: str, tls_dir: Path | None, client_id: str, own: Mapping[str, Any]
 ) -> dict[str, Any]:
     config: dict[str, Any] = {"security.protocol": _protocol(tls_dir, own)}
-    # librdkafka logs a warning for each property of the other kind of client.
+    # librdkafka logs a warning for each consumer's property that a producer has.
     if "group.id" in own:
-        config |= {"auto.commit.interval.ms": 10, "fetch.wait.max.ms": 5}
+        config |= {"auto.commit.interval.ms": 100, "fetch.wait.max.ms": 5}
         is_plain_consumer = any(name in own for name in _NOT_FOR_SHARE_CONSUMERS)
         # Under KIP-848 the client rejects a heartbeat interval too.
         if is_plain_consumer and str(own.get("group.protocol")).lower() != "consumer":
-            config["heartbeat.interval.ms"] = 10
-    elif "queue.buffering.max.ms" not in own:  # an alias of linger.ms
-        config["linger.ms"] = 0
+            config["heartbeat.interval.ms"] = 100
     config |= own
     if tls_dir:
         config |= _tls_settings(tls_dir, own)
@@ -65,11 +64,14 @@ def keywords(
 ) -> dict[str, Any]:
     """Return arguments that kafka-python and aiokafka both accept."""
     config: dict[str, Any] = {"security_protocol": _protocol(tls_dir, own)}
-    # Producers reject these arguments, and do not linger by default. The timers are
-    # longer than librdkafka's, because these clients share the test's interpreter.
+    # Producers reject these arguments. The fetch wait is longer than librdkafka's,
+    # because these clients share the test's interpreter.
     if "group_id" in own:
-        for timer in ("heartbeat_interval", "auto_commit_interval", "fetch_max_wait"):
-            config[timer + "_ms"] = 50
+        config |= {
+            "heartbeat_interval_ms": 50,
+            "auto_commit_interval_ms": 100,
+            "fetch_max_wait_ms": 50,
+        }
     config |= own
     if tls_dir and own.get("ssl_context") is None:
         config |= _tls_keywords(tls_dir, own)

@@ -120,10 +120,8 @@ def test_own_settings_stay_except_for_the_addresses() -> None:
     addresses = {"bootstrap.servers": "other", "metadata.broker.list": "other"}
     config = broker.confluent_config("c", own | addresses)
     assert config.items() >= own.items() and "other" not in config.values()
-    assert config["auto.commit.interval.ms"] < 100
-    assert "linger.ms" not in broker.confluent_config(
-        "p", {"queue.buffering.max.ms": 9}
-    )
+    assert config["auto.commit.interval.ms"] == 100
+    assert "linger.ms" not in broker.confluent_config("p", {})
 
     kwargs = broker.client_kwargs(
         "c", group_id="g", fetch_max_wait_ms=500, bootstrap_servers="other"
