@@ -117,18 +117,13 @@ func TestAdviceOnRecords(t *testing.T) {
 			}
 			orders.RequireRecords(x, fk.InOrder(fk.JSON(`{"id":7}`)))
 		},
-		"did you mean ReadCommitted()?": func(x *adviceRun) {
+		"only a handle from ReadUncommitted() reads it": func(x *adviceRun) {
 			orders := x.start()
 			txn := x.dial().transaction("t")
-			for _, commit := range []bool{false, true} {
-				txn.add("orders", 0)
-				txn.produce("orders", 0, "v")
-				txn.end(commit)
-				synctest.Wait()
-			}
-			orders = ifFixed(x, orders.ReadCommitted(), orders)
-			orders.AwaitRecords(x, fk.InOrder(v))
-			orders.RequireNoMore(x)
+			txn.add("orders", 0)
+			txn.produce("orders", 0, "v")
+			txn.end(false)
+			ifFixed(x, orders.ReadUncommitted(), orders).AwaitRecords(x, fk.InOrder(v))
 		},
 	}.check(t)
 }

@@ -5,8 +5,7 @@ import "github.com/fakekafka/fakekafka/internal/match"
 // Expectation is a list of expected records with a rule for order and duplicates. Create one with
 // [InOrder], [PerKey], [AnyOrder], [AtLeastOnce] or [AtMostOnce].
 //
-// An empty list checks nothing, and logs "cannot check" if the topic has unmatched records. To expect
-// no records, use [TopicHandle.RequireNoMore].
+// An empty list is the same as [TopicHandle.RequireNoMore].
 type Expectation struct {
 	kind match.Kind
 	want []Record
@@ -20,7 +19,7 @@ func InOrder(records ...Record) Expectation { return Expectation{match.InOrder, 
 //
 // Kafka orders records only within a partition. PerKey therefore fails if the records that it accepts
 // for one non-null key lie in several partitions, unless they are expected there with [Record.On].
-// If the topic has grown, or that is unknown, it logs "cannot check" instead.
+// That includes a key that added partitions have moved.
 func PerKey(records ...Record) Expectation { return Expectation{match.PerKey, records} }
 
 // AnyOrder expects one record for each of these, in any order.
@@ -36,9 +35,9 @@ func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLea
 // satisfies it, so wait first, for example with [Cluster.AwaitIdle]. RequireNoMore accepts a first
 // copy that arrives later, but not a second, even if another assertion has matched it.
 //
-// It logs "cannot check" if it passes although a duplicate may be hidden from it: records have been
-// deleted, a copy is behind an open transaction, or an expected record cannot match as it is
-// written. docs/records.md lists the cases.
+// Records that have been deleted or compacted away count too. It waits for an open transaction that
+// has a copy, as RequireNoMore does. It fails with "cannot check" if a duplicate may be hidden from
+// it, as when an expected record cannot match as it is written. docs/records.md lists the cases.
 //
 // An assertion that passes marks the records that it has found, so a later assertion cannot match
 // them. To combine AtMostOnce with [AtLeastOnce], assert AtLeastOnce first.

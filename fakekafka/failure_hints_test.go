@@ -300,8 +300,10 @@ func TestFailureExplainsUncountedRecord(t *testing.T) {
 		x.add("receipts", 0)
 		x.produce("receipts", 0, "c")
 		wanted = fakekafka.AnyOrder(fakekafka.V("c"))
-		f.assertion("uncommitted", "offset 2 doesn't count", func(tb testing.TB) { topic.ReadCommitted().RequireRecords(tb, wanted) })
-		topic.RequireRecords(t, wanted)
+		f.assertion("uncommitted", "offset 2 doesn't count", func(tb testing.TB) { topic.RequireRecords(tb, wanted) })
+		topic.RequireRecords(t, fakekafka.InOrder(fakekafka.KV("b", "2")))
+		f.assertion("no-more", "Transaction.Abort", topic.RequireNoMore)
+		topic.ReadUncommitted().RequireRecords(t, wanted)
 	}, fakekafka.Topic("receipts", 1))
 }
 

@@ -63,7 +63,8 @@ func (t *TopicHandle) Describe() (TopicInfo, error) {
 type LogRecord struct {
 	Record
 	// Uncommitted says why a read_committed consumer does not receive the record, such as
-	// "aborted". It is empty for every other record.
+	// "aborted". It is empty for every other record. Only a handle from [TopicHandle.ReadUncommitted]
+	// yields such records.
 	Uncommitted string
 }
 
@@ -85,7 +86,7 @@ func (t *TopicHandle) ScanBackward(partition int32, from int64) iter.Seq2[LogRec
 func (t *TopicHandle) scan(partition int32, from int64, backward bool) iter.Seq2[LogRecord, error] {
 	return func(yield func(LogRecord, error) bool) {
 		err := t.k.core.Scan(t.name, partition, from, backward, func(r *match.Record) bool {
-			return (t.committed && r.Hidden != "") || yield(LogRecord{publicRecord(r), r.Hidden}, nil)
+			return (!t.uncommitted && r.Hidden != "") || yield(LogRecord{publicRecord(r), r.Hidden}, nil)
 		})
 		if err != nil {
 			yield(LogRecord{}, fmt.Errorf("fakekafka: %w", err))

@@ -10,6 +10,8 @@ import (
 // JSON matches a record whose value equals this JSON text, ignoring whitespace, the order of fields
 // and the spelling of numbers. It accepts any key unless [Record.WithKey] is added. It can also be
 // produced, with the text as its value.
+//
+// If the topic has a value subject in the schema registry, it matches only encoded values.
 func JSON(text string) Record {
 	return Record{Value: []byte(text), rules: &match.Rules{AnyKey: true, Mode: match.JSONEqual}}
 }
@@ -67,7 +69,8 @@ func (r Record) pattern() match.Pattern {
 		Value:        r.Value,
 		Timestamp:    r.Timestamp,
 		Partition:    r.Partition,
-		HasPartition: r.hasPartition,
+		HasPartition: r.namesPartition(),
+		ByField:      r.namesPartition() && !r.hasPartition,
 	}
 	if r.Headers != nil {
 		p.Headers = make([]match.Header, len(r.Headers))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -122,7 +123,7 @@ func TestDecode(t *testing.T) {
 	asMap := topic.Decode(func(v []byte) (any, error) {
 		n, err := strconv.Atoi(string(v))
 		return map[string]int{"n": n}, err
-	}).ReadCommitted()
+	}).ReadUncommitted()
 	require.Contains(t, diffOf(t, asMap, fk.InOrder(fk.JSON(`{"n":6}`))), "$.n: want 6, got 7")
 	asMap.RequireRecords(t, fk.InOrder(fk.JSON(`{"n":7}`)))
 	topic.Decode(func(v []byte) (any, error) { return fmt.Appendf(nil, "[%s]", v), nil }).RequireRecords(t, fk.InOrder(fk.JSON(`[8]`)))
@@ -154,16 +155,23 @@ func TestAtMostOnce(t *testing.T) {
 	topic.RequireRecords(t, fk.AtMostOnce(a, a))
 }
 
-func TestPartitionWithoutOnLogsHint(t *testing.T) {
+func TestPartitionField(t *testing.T) {
 	t.Parallel()
-	rec := faketb.New(t)
-	defer rec.End()
-	topic := fk.Start(rec, fk.Topic("o", 2)).Topic("o")
-	require.NoError(t, topic.Produce(fk.V("a").On(1)))
-	topic.RequireRecords(rec, fk.AnyOrder(topic.Records()...))
-	require.Empty(t, rec.Logs())
-	byHand := fk.Record{Value: []byte("b"), Partition: 1}
-	require.NoError(t, topic.Produce(byHand))
-	topic.RequireRecords(rec, fk.AnyOrder(byHand))
-	require.Equal(t, 2, strings.Count(fmt.Sprint(rec.Logs()), "use On(1)"))
+	k := fk.Start(t, fk.Topic("o", 3), fk.Topic("copy", 1))
+	topic := k.Topic("o")
+	topic.Produce(fk.Record{Value: []byte("a"), Partition: 2})
+	read := topic.Records()[0]
+	require.EqualValues(t, 2, read.Partition)
+
+	changed := read
+	changed.Partition = 1
+	for _, want := range []fk.Record{{Value: read.Value, Partition: 1}, {Value: read.Value, Timestamp: read.Timestamp, Partition: 1}, changed} {
+		require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, fk.InOrder(want)) }),
+			"the Partition field of expected record 1 requires partition 1; leave it 0 to accept any")
+	}
+	topic.RequireRecords(t, fk.InOrder(fk.Record{Value: read.Value, Partition: 2}))
+
+	// A record that was read brings no partition with it.
+	k.Topic("copy").Produce(read, read)
+	k.Topic("copy").RequireRecords(t, fk.InOrder(read, read.At(time.Time{})))
 }

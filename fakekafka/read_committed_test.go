@@ -2,8 +2,10 @@ package fakekafka_test
 
 import (
 	"context"
-	"strings"
+	"slices"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -15,8 +17,8 @@ import (
 func TestReadCommitted(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("receipts", 1))
-	log := k.Topic("receipts")
-	committed := log.ReadCommitted()
+	committed := k.Topic("receipts")
+	log := committed.ReadUncommitted()
 	a, b := dialRaw(t, k, "a").transaction("a"), dialRaw(t, k, "b").transaction("b")
 
 	a.add("receipts", 0)
@@ -29,8 +31,8 @@ func TestReadCommitted(t *testing.T) {
 	b.add("receipts", 0)
 	b.produce("receipts", 0, "open")
 	require.NoError(t, log.Produce(fakekafka.V("behind")))
-	committed.RequireNoMore(t)
 	require.Len(t, committed.Records(), 1)
+	require.Len(t, log.ReadCommitted().Records(), 1)
 	require.Len(t, log.Records(), 4)
 	text := fatalMessage(t, func(tb testing.TB) { log.RequireNoMore(tb) })
 	require.Contains(t, text, `null="lost"   (partition 0 offset 0, aborted)`)
@@ -48,7 +50,7 @@ func TestReadCommitted(t *testing.T) {
 	log.RequireRecords(t, fakekafka.InOrder(fakekafka.V("lost"))) // the handles share their marks; only this record is unmatched
 	log.RequireNoMore(t)
 	require.Contains(t, fatalMessage(t, func(tb testing.TB) { committed.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("lost"))) }),
-		"wanted topic receipts, read committed, to hold, in order, 1 record; got:\n  - null=\"lost\"   (missing)")
+		"wanted topic receipts to hold, in order, 1 record; got:\n  - null=\"lost\"   (missing)")
 }
 
 // Produce stamps records with the brokers' time, so that retention follows the manual clock.
@@ -67,65 +69,99 @@ func TestProduceUsesManualClock(t *testing.T) {
 	require.Equal(t, 1, len(events.Records()))
 }
 
-// Without ReadCommitted, an aborted record matches. The log reports that once, and so does each
-// later failure.
-func TestFailureMentionsAbortedMatches(t *testing.T) {
-	t.Parallel()
-	rec := faketb.New(t)
-	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1), fakekafka.Topic("refunds", 1))
-	log, refunds := k.Topic("receipts"), k.Topic("refunds")
-	a, b := dialRaw(t, k, "a").transaction("a"), dialRaw(t, k, "b").transaction("b")
-	a.add("receipts", 0)
-	a.produce("receipts", 0, "1")
-	b.add("refunds", 0)
-	b.produce("refunds", 0, "3")
-	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
-	refunds.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("3")))
-	require.Empty(t, rec.Logs(), "they may yet be committed")
-	open := fatalMessage(t, func(tb testing.TB) { log.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) })
-	require.Contains(t, open, "\n    1 of the records matched before belongs to an open transaction (null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?")
-	a.end(false)
-	a.add("receipts", 0)
-	a.produce("receipts", 0, "2")
-	a.end(false)
-	require.NoError(t, log.Produce(fakekafka.V("1"), fakekafka.V("2")))
-
-	log.AwaitRecords(rec, fakekafka.AnyOrder(fakekafka.V("1")))
-	require.Empty(t, rec.Logs(), "the record is not transactional")
-	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
-	require.Empty(t, rec.Logs(), "a failure has already reported it")
-	const both = "2 of the records matched before belong to aborted transactions (the first is null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?"
-	text := fatalMessage(t, func(tb testing.TB) { log.RequireNoMore(tb) })
-	require.Contains(t, text, "got 1 record:\n")
-	require.Contains(t, text, "\n    "+both)
-	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error {
-		return log.Has(ctx, fakekafka.InOrder(fakekafka.V("2"), fakekafka.V("3")))
-	}), both)
-	require.NotContains(t, fatalMessage(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "did you mean ReadCommitted()?")
-
-	b.end(false)
-	rec.Error("something else")
-	rec.End()
-	logs := strings.Join(rec.Logs(), "\n")
-	require.Contains(t, logs, "fakekafka: topic refunds: 1 of the records matched before belongs to an aborted transaction (null=\"3\" at partition 0 offset 0); did you mean ReadCommitted()?")
-	require.NotContains(t, logs, "topic receipts")
+// absenceChecks must fail if the topic has the value "v" twice, and the first has been matched.
+var absenceChecks = map[string]func(testing.TB, *fakekafka.TopicHandle){
+	"RequireNoMore": func(tb testing.TB, out *fakekafka.TopicHandle) { out.RequireNoMore(tb) },
+	"a count of 0":  func(tb testing.TB, out *fakekafka.TopicHandle) { out.AwaitCount(tb, 0) },
+	"RequireRecords": func(tb testing.TB, out *fakekafka.TopicHandle) {
+		out.RequireRecords(tb, fakekafka.AtMostOnce(fakekafka.V("v")))
+	},
+	"AwaitRecords": func(tb testing.TB, out *fakekafka.TopicHandle) {
+		out.AwaitRecords(tb, fakekafka.AtMostOnce(fakekafka.V("v")))
+	},
 }
 
-func TestAbortedMatchIsLoggedOnce(t *testing.T) {
+// openDuplicate is a matched record, and a copy of it in an instance's open transaction.
+type openDuplicate struct {
+	k   *fakekafka.Cluster
+	out *fakekafka.TopicHandle
+	app *fakekafka.App
+	txn *rawTxn
+}
+
+func startOpenDuplicate(t *testing.T) openDuplicate {
+	k := fakekafka.Start(t, fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1))
+	out := k.Topic("out")
+	out.Produce(fakekafka.V("v"))
+	out.AwaitCount(t, 1)
+	app := k.Go("worker", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+	txn := dialBroker(t, k, "worker", app.Process().Addrs()[0]).transaction("billing")
+	txn.add("out", 0)
+	txn.produce("out", 0, "v")
+	return openDuplicate{k, out, app, txn}
+}
+
+func TestAbsenceChecksWaitForAnOpenTransaction(t *testing.T) {
 	t.Parallel()
-	rec := faketb.New(t)
-	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1))
-	log := k.Topic("receipts")
-	a := dialRaw(t, k, "a").transaction("a")
-	a.add("receipts", 0)
-	a.produce("receipts", 0, "1")
-	a.produce("receipts", 0, "2")
-	a.end(false)
-	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
-	const once = `fakekafka: 1 of the matched records of topic receipts belongs to an aborted transaction (null="1" at partition 0 offset 0); did you mean ReadCommitted()?`
-	require.Equal(t, []string{once}, rec.Logs())
-	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
-	rec.Error("something else")
-	rec.End()
-	require.Equal(t, 1, strings.Count(strings.Join(rec.Logs(), "\n"), "did you mean ReadCommitted()?"), "%q", rec.Logs())
+	for name, c := range map[string]struct {
+		meanwhile func(openDuplicate)
+		failure   string // a regular expression, or "" if the check passes
+	}{
+		"commit":        {func(d openDuplicate) { d.txn.end(true) }, `null="v" +\(partition 0 offset 1\)`},
+		"abort":         {func(d openDuplicate) { d.txn.end(false) }, ""},
+		"Abort":         {func(d openDuplicate) { d.k.Transaction("billing").Abort() }, ""},
+		"crash":         {func(d openDuplicate) { d.app.Crash() }, ""},
+		"crash, copy":   {func(d openDuplicate) { d.out.Produce(fakekafka.V("v")); d.app.Crash() }, "offset 2, behind an open transaction"},
+		"stop":          {func(d openDuplicate) { d.txn.r.Close(); d.app.Stop() }, "cannot check.*Transaction.Abort; Records"},
+		"it stays open": {func(openDuplicate) {}, "cannot check.*Transaction.Abort; Records"},
+		"another begins": {func(d openDuplicate) {
+			next := dialRaw(d.txn.r.t, d.k, "next").transaction("next")
+			next.add("out", 0)
+			next.produce("out", 0, "v")
+			d.txn.end(false)
+		}, ""},
+	} {
+		for checkName, check := range absenceChecks {
+			t.Run(name+"/"+checkName, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					d, began := startOpenDuplicate(t), time.Now()
+					var wg sync.WaitGroup
+					wg.Go(func() { time.Sleep(time.Second); c.meanwhile(d) })
+					text := faketb.Run(t, func(tb testing.TB) { check(tb, d.out) })
+					wg.Wait()
+					if c.failure == "" {
+						require.Empty(t, text)
+						require.Less(t, time.Since(began), 2*time.Second, "the check must not wait for its limit")
+					}
+					require.Regexp(t, c.failure, text)
+				})
+			})
+		}
+	}
+}
+
+func TestAbsenceChecksCountDeletedRecords(t *testing.T) {
+	t.Parallel()
+	for how, remove := range map[string]func(*fakekafka.Cluster){
+		"retention":     func(k *fakekafka.Cluster) { k.FastForward(8 * 24 * time.Hour) },
+		"DeleteRecords": func(k *fakekafka.Cluster) { k.Topic("out").DeleteRecords(0, -1) },
+	} {
+		for name, check := range absenceChecks {
+			for copies := 1; copies <= 2; copies++ {
+				k := fakekafka.Start(t, fakekafka.Topic("out", 1))
+				out := k.Topic("out")
+				out.Produce(slices.Repeat([]fakekafka.Record{fakekafka.V("v")}, copies)...)
+				out.AwaitCount(t, 1)
+				remove(k)
+				require.Empty(t, out.Records())
+				text := faketb.Run(t, func(tb testing.TB) { check(tb, out) })
+				if copies == 1 {
+					require.Empty(t, text, "%s, %s", how, name)
+				} else {
+					require.Regexp(t, `offset 1, deleted\)\n +deleted records count too; assert before retention`, text, "%s, %s", how, name)
+				}
+				k.Close()
+			}
+		}
+	}
 }

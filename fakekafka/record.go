@@ -2,7 +2,6 @@ package fakekafka
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"time"
 
@@ -24,12 +23,14 @@ type Record struct {
 	// not compared.
 	Timestamp time.Time
 
-	// Partition and Offset are set when a record is read. To produce to a partition or expect a
-	// record there, use On.
+	// Partition and Offset are set when a record is read, and are then neither produced nor compared.
+	// Setting another Partition is the same as On. In a record that the test has built, 0 means any
+	// partition, so use On(0).
 	Partition int32
 	Offset    int64
 
 	hasPartition bool         // by On
+	readFrom     int32        // the Partition with which it was read
 	rules        *match.Rules // nil: compared exactly
 }
 
@@ -86,6 +87,7 @@ func publicRecord(r *match.Record) Record {
 		Timestamp: time.UnixMilli(r.Timestamp),
 		Partition: r.Partition,
 		Offset:    r.Offset,
+		readFrom:  r.Partition,
 	}
 	for _, h := range r.Headers {
 		out.Headers = append(out.Headers, Header{h.Key, bytes.Clone(h.Value)})
@@ -101,15 +103,5 @@ func publicRecords(records []*match.Record) []Record {
 	return out
 }
 
-// ignoredPartitionHint returns a hint about the first hand-built record that sets Partition without
-// On, or "". A record that was read from a topic has a local timestamp in whole milliseconds.
-func ignoredPartitionHint(records []Record) string {
-	for _, r := range records {
-		wasRead := r.Timestamp == time.UnixMilli(r.Timestamp.UnixMilli())
-		if r.Partition != 0 && !r.hasPartition && !wasRead {
-			return fmt.Sprintf("the Partition field of record %s is ignored; use On(%d) to choose a partition",
-				r, r.Partition)
-		}
-	}
-	return ""
-}
+// namesPartition reports whether the test has chosen the record's partition.
+func (r Record) namesPartition() bool { return r.hasPartition || r.Partition != r.readFrom }

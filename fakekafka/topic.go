@@ -17,15 +17,16 @@ import (
 //
 // A record assertion that passes marks its records as matched. Later assertions see only the
 // others, and RequireNoMore checks that none remain. All handles of a topic share these marks.
-// Without [TopicHandle.ReadCommitted], records of aborted and open transactions also match. The
-// first aborted match is logged, and later failures count them.
+//
+// A handle reads as a read_committed consumer does. It skips aborted records and stops at the first
+// open transaction. [TopicHandle.ReadUncommitted] reads the whole log.
 type TopicHandle struct {
 	handle
-	k         *Cluster
-	name      string
-	committed bool           // by ReadCommitted
-	decode    *match.Decoder // by Decode; a pointer keeps handles comparable
-	format    string         // by LoadFormat
+	k           *Cluster
+	name        string
+	uncommitted bool           // by ReadUncommitted
+	decode      *match.Decoder // by Decode; a pointer keeps handles comparable
+	format      string         // by LoadFormat
 }
 
 // Topic returns the handle of a topic.
@@ -38,11 +39,19 @@ func (t *TopicHandle) registry() schemas.Registry {
 	return cmp.Or(core.EncoderOf(t).Registry, t.k.core.Registry())
 }
 
-// ReadCommitted returns a handle that reads as a read_committed consumer does. It skips aborted
-// records and stops at the first open transaction.
+// ReadUncommitted returns a handle that also reads the records of aborted and open transactions, and
+// those that too few replicas have.
+func (t *TopicHandle) ReadUncommitted() *TopicHandle {
+	all := *t
+	all.uncommitted = true
+	return &all
+}
+
+// ReadCommitted returns a handle that reads only committed records, which is the default. It undoes
+// [TopicHandle.ReadUncommitted].
 func (t *TopicHandle) ReadCommitted() *TopicHandle {
 	committed := *t
-	committed.committed = true
+	committed.uncommitted = false
 	return &committed
 }
 
@@ -77,12 +86,12 @@ func (t *TopicHandle) Partitions() int {
 // It first lets the brokers process what clients have already written, except for requests that the
 // test holds, pauses or delays. Call AwaitIdle before it to wait for consumers too.
 //
-// It logs "cannot check" if it passes although an unmatched record has been deleted, or is in or
-// behind an open transaction under [TopicHandle.ReadCommitted].
+// Records that have been deleted or compacted away count too. It waits for an open transaction that
+// has an unmatched record, and fails if that stays open. The transaction of a crashed instance counts
+// as aborted.
 func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	tb.Helper()
-	t.k.drain(tb)
-	t.requireAllMatched(tb)
+	t.require(tb, match.Expectation{Kind: match.NoMore})
 }
 
 // EndOffset returns a partition's high watermark. That is the offset of its next record, unless a

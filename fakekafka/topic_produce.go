@@ -20,7 +20,6 @@ import (
 // a write to the [DataDir] fails, or if the topic changes during the call. The error then says so.
 func (t *TopicHandle) Produce(records ...Record) error {
 	t.k.helper.Helper()
-	t.k.hint(ignoredPartitionHint(records))
 	err := checkProducible(records)
 	if err == nil {
 		records, err = t.encode(records)
@@ -135,7 +134,7 @@ func (r Record) logHeaders() (headers []partitionlog.Header) {
 
 // partitionFor returns the partition that a record names, or that its key selects.
 func (t *TopicHandle) partitionFor(r Record, partitions int32) (partition int32, ok bool) {
-	if r.hasPartition {
+	if r.namesPartition() {
 		return r.Partition, true
 	}
 	return t.k.core.Options.Placement.Partition(r.Key, partitions)

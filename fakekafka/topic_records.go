@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -43,7 +44,7 @@ func (t *TopicHandle) view() match.Topic {
 		Source:        t.k.core.Backend,
 		Tracker:       &t.k.topics.matched,
 		Name:          t.name,
-		ReadCommitted: t.committed,
+		ReadCommitted: !t.uncommitted,
 		Memory:        t.k.core.MemoryGuard(),
 	}
 	view.Schemas = t.registry()
@@ -56,15 +57,14 @@ func (t *TopicHandle) view() match.Topic {
 
 // text names the topic in messages.
 func (t *TopicHandle) text() string {
-	if t.committed {
-		return "topic " + t.name + ", read committed,"
+	if t.uncommitted {
+		return "topic " + t.name + ", read uncommitted,"
 	}
 	return "topic " + t.name
 }
 
-// Records returns the topic's records, partition by partition in offset order, without marking them
-// as matched. It omits transaction markers. It includes records of aborted and open transactions
-// unless the handle is [TopicHandle.ReadCommitted].
+// Records returns the topic's committed records, partition by partition in offset order, without
+// marking them as matched. It omits transaction markers. See also [TopicHandle.ReadUncommitted].
 //
 // Unlike [TopicHandle.RequireRecords], it does not wait for writes that clients have already sent.
 func (t *TopicHandle) Records() []Record {
@@ -80,7 +80,6 @@ func (t *TopicHandle) Records() []Record {
 // It fails at once if no further record could help.
 func (t *TopicHandle) AwaitRecords(tb testing.TB, e Expectation) {
 	tb.Helper()
-	logHint(tb, ignoredPartitionHint(e.want))
 	t.await(tb, e.internal())
 }
 
@@ -88,13 +87,12 @@ func (t *TopicHandle) AwaitRecords(tb testing.TB, e Expectation) {
 // The duplicates that [AtLeastOnce] accepted follow at the end.
 func (t *TopicHandle) AwaitMatches(tb testing.TB, e Expectation) []Record {
 	tb.Helper()
-	logHint(tb, ignoredPartitionHint(e.want))
 	return publicRecords(t.await(tb, e.internal()))
 }
 
 // AwaitCount waits for n records that no earlier call has matched, marks them as matched and
-// returns them, partition by partition in offset order. A count of 0 checks nothing; use
-// [TopicHandle.RequireNoMore] to expect no records.
+// returns them, partition by partition in offset order. A count of 0 is the same as
+// [TopicHandle.RequireNoMore].
 func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
 	tb.Helper()
 	return publicRecords(t.await(tb, match.Expectation{Kind: match.Count, N: n}))
@@ -102,54 +100,61 @@ func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
 
 // Has is AwaitRecords with a context and an error.
 func (t *TopicHandle) Has(ctx context.Context, e Expectation) error {
-	t.k.hint(ignoredPartitionHint(e.want))
-	_, unchecked, err := t.until(ctx, e.internal())
-	t.k.hint(unchecked)
+	_, err := t.until(ctx, e.internal())
 	return err
 }
 
 // Take is AwaitCount with a context and an error.
 func (t *TopicHandle) Take(ctx context.Context, n int) ([]Record, error) {
-	records, unchecked, err := t.until(ctx, match.Expectation{Kind: match.Count, N: n})
-	t.k.hint(unchecked)
+	records, err := t.until(ctx, match.Expectation{Kind: match.Count, N: n})
 	return publicRecords(records), err
 }
 
 // RequireRecords fails the test with a diff unless the records that no earlier call has matched
-// satisfy the expectation now.
+// satisfy the expectation now. With [AtMostOnce] it first waits for an open transaction that has a
+// copy.
 func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	tb.Helper()
-	logHint(tb, ignoredPartitionHint(e.want))
+	t.require(tb, e.internal())
+}
+
+func (t *TopicHandle) require(tb testing.TB, e match.Expectation) {
+	tb.Helper()
 	t.k.drain(tb)
-	want := e.internal()
-	search := t.view().Search(want)
-	if _, ok := search.Step(); !ok {
-		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search.Diff()))
+	search := t.view().Search(e)
+	switch _, ok := search.Step(); {
+	case ok:
+	case search.Withheld() != nil:
+		t.await(tb, e)
+	case e.IsEmpty() && search.Err() != nil:
+		tb.Fatal(t.k.explain(fmt.Errorf("wanted %s: %w", t.wanted(e), search.Err())))
+	default:
+		got := t.got(e, search, search.Diff())
+		if strings.HasPrefix(got, "\n") { // there is no summary
+			got = ":" + got
+		} else {
+			got = " " + got
+		}
 		w := diagnose.Wait{For: diagnose.Records}
 		if search.Final() {
-			w = diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: search.Valid()}
+			w = diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: isMismatch(search)}
 		}
-		tb.Fatal(t.mismatchError(want, t.explain(err, w)))
+		tb.Fatal(t.mismatchError(e, search, t.explain(fmt.Errorf("wanted %s; got%s", t.wanted(e), got), w)))
 	}
-	logHint(tb, search.Unchecked())
-	logHint(tb, t.view().AbortedWarning())
 }
 
 func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
 	tb.Helper()
-	var unchecked string
 	t.k.await(tb, "", func(ctx context.Context) (err error) {
-		records, unchecked, err = t.until(ctx, e)
+		records, err = t.until(ctx, e)
 		return err
 	})
-	logHint(tb, unchecked)
-	logHint(tb, t.view().AbortedWarning())
 	return records
 }
 
 // until matches on the caller's goroutine, because predicates and decoders are user code. Only the
-// check for new records runs on the control loop. The caller logs unchecked.
-func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, unchecked string, _ error) {
+// check for new records runs on the control loop.
+func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, _ error) {
 	search, differs := t.view().Search(e), false
 	check := func(last bool) (wait.Result, string) {
 		if last {
@@ -161,29 +166,40 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 			return wait.Met, ""
 		case search.Final():
 			differs = true
-			return wait.Never, "\n" + t.mismatch(search.EarlyDiff())
+			return wait.Never, t.got(e, search, search.EarlyDiff())
 		case last:
 			differs = errors.Is(ctx.Err(), context.DeadlineExceeded)
-			return wait.NotYet, "\n" + t.mismatch(search.Diff())
+			return wait.NotYet, t.got(e, search, search.Diff())
 		}
 		return wait.NotYet, ""
 	}
 	err := t.k.waits.Until(ctx, wait.Spec{
-		Wanted: t.wanted(e), Check: check, Changed: search.Changed,
-		Drain: e.Kind == match.AtMostOnce, // a duplicate may still be in a socket
+		Wanted: t.wanted(e), Check: check,
+		Changed: func() bool { return search.Changed() || t.k.isAbandoned(search.Withheld()) },
+		Drain:   e.ProvesAbsence(), // a record may still be in a socket
 	})
 	w := diagnose.Wait{For: diagnose.Records}
 	switch {
 	case err == nil:
-		return records, search.Unchecked(), nil
+		return records, nil
 	case !differs:
-		return nil, "", t.explain(err, w)
-	case !search.Valid():
+		return nil, t.explain(err, w)
+	case !search.Valid(), search.Final() && (e.IsEmpty() || search.CannotCheck()):
 		w.For = diagnose.ProcessesOnly
-	default:
-		w.Mismatch = search.Final()
 	}
-	return nil, "", t.mismatchError(e, t.explain(err, w))
+	w.Mismatch = isMismatch(search)
+	return nil, t.mismatchError(e, search, t.explain(err, w))
+}
+
+// isAbandoned reports whether the producer of a record in an open transaction has crashed. The record
+// may be nil. It runs on the loop.
+func (k *Cluster) isAbandoned(r *match.Record) bool {
+	return r != nil && !k.IsReal() && slices.Contains(k.embedded().Txns.AbandonedProducers(), r.Producer)
+}
+
+// isMismatch reports whether a search has failed for a record that is wrong.
+func isMismatch(search *match.Search) bool {
+	return search.Final() && search.Valid() && !search.CannotCheck()
 }
 
 // explain completes the error of a call about the topic's records with its causes.
@@ -193,7 +209,13 @@ func (t *TopicHandle) explain(err error, w diagnose.Wait) error {
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.
-func (t *TopicHandle) mismatchError(e match.Expectation, err error) error {
+func (t *TopicHandle) mismatchError(e match.Expectation, search *match.Search, err error) error {
+	switch {
+	case search.CannotCheck(), e.IsEmpty() && !isMismatch(search):
+		return err
+	case e.IsEmpty():
+		return symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true})
+	}
 	return symptom.Attach(err, symptom.Symptom{
 		Topic:     t.name,
 		Missing:   e.Kind != match.AtMostOnce,
@@ -203,45 +225,27 @@ func (t *TopicHandle) mismatchError(e match.Expectation, err error) error {
 }
 
 func (t *TopicHandle) wanted(e match.Expectation) string {
+	if e.IsEmpty() {
+		return "no more records in " + strings.TrimSuffix(t.text(), ",")
+	}
 	return fmt.Sprintf("%s to hold, %s, %s",
 		t.text(), cmp.Or(e.Kind, "in an unspecified order"), count(len(e.Patterns)+e.N, "record"))
 }
 
-func (t *TopicHandle) mismatch(diff string) string {
-	return diff + lines(t.view().Unencoded(match.AllRecords))
-}
-
-func (t *TopicHandle) requireAllMatched(tb testing.TB) {
-	tb.Helper()
-	topic := strings.TrimSuffix(t.text(), ",")
-	switch unmatched, unchecked, err := t.view().Unmatched(); {
-	case err != nil:
-		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
-	case unmatched != "":
-		err := fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
-		err = t.explain(err, diagnose.Wait{For: diagnose.ProcessesOnly, Mismatch: true})
-		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
-	default:
-		logHint(tb, unchecked)
-	}
-}
-
-// reportUncommitted logs, after a failed test, matches of uncommitted records that no message has
-// mentioned yet.
-func (k *Cluster) reportUncommitted() {
-	k.tb.Helper()
-	for _, topic := range k.topics.matched.Unwarned() {
-		for _, hint := range k.Topic(topic).view().Uncommitted() {
-			k.tb.Logf("fakekafka: topic %s: %s", topic, hint)
+// got describes what a failed search has seen: a summary or nothing, and then the lines of its diff.
+func (t *TopicHandle) got(e match.Expectation, search *match.Search, diff string) string {
+	var summary string
+	if e.IsEmpty() && isMismatch(search) {
+		summary = "a duplicate:"
+		if n := search.Unmatched(); n > 0 {
+			summary = count(n, "record") + ":"
 		}
 	}
-}
-
-func logHint(tb testing.TB, hint string) {
-	if hint != "" {
-		tb.Helper()
-		tb.Log("fakekafka: " + hint)
+	hints := t.view().Unencoded(match.AllRecords)
+	if e.IsEmpty() && e.Kind != match.NoMore {
+		hints = append(hints, "expecting 0 records is the same as RequireNoMore; to check nothing, skip the call")
 	}
+	return summary + "\n" + diff + lines(hints)
 }
 
 // hint logs a hint from a call that has no testing.TB of its own.
@@ -250,7 +254,7 @@ func (k *Cluster) hint(text string) {
 	switch {
 	case text == "" || k.ended.Load():
 	case k.tb != nil:
-		logHint(k.tb, text)
+		k.tb.Log("fakekafka: " + text)
 	case k.core.Options.Broker.Logger != nil:
 		k.core.Options.Broker.Logger.Warn(text)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -23,24 +24,23 @@ type recordVerdict string
 
 const (
 	passesSilently recordVerdict = "passes silently"
-	cannotCheck    recordVerdict = "logs cannot check"
+	cannotCheck    recordVerdict = "fails with cannot check"
 	failsTheTest   recordVerdict = "fails"
 )
 
-// verdictOf runs an assertion, and returns its verdict with the failure or the line.
+// verdictOf runs an assertion, and returns its verdict with the failure.
 func verdictOf(t *testing.T, assertion func(testing.TB)) (recordVerdict, string) {
 	t.Helper()
 	tb := faketb.New(t)
 	tb.Stops(func() { assertion(tb) })
-	lines := slices.DeleteFunc(tb.Logs(), func(line string) bool { return !strings.Contains(line, "cannot check") })
+	require.Empty(t, tb.Logs())
 	switch {
-	case tb.Failed():
-		return failsTheTest, tb.Errors()
-	case len(lines) == 0:
+	case !tb.Failed():
 		return passesSilently, ""
+	case strings.Contains(tb.Errors(), "cannot check"):
+		return cannotCheck, tb.Errors()
 	}
-	require.Len(t, lines, 1)
-	return cannotCheck, lines[0]
+	return failsTheTest, tb.Errors()
 }
 
 // writeInTransaction appends a record to the open transaction of a producer, without a coordinator.
@@ -74,7 +74,6 @@ type modelRecord struct {
 type modelLimit struct {
 	want      fk.Record
 	committed bool
-	hasLogged bool
 }
 
 // recordModel runs a random history on a topic, and knows all that the history has written.
@@ -88,20 +87,21 @@ type recordModel struct {
 	grown   bool
 	history []string
 	seen    map[string]int // how often each assertion has had each verdict
-
-	// hasLostAbort means that a record was deleted and then aborted. The broker may count it as hidden.
-	hasLostAbort bool
 }
 
 func TestAssertionsOnRecordsAgainstAModel(t *testing.T) {
 	t.Parallel()
-	k := fk.Start(t, fk.ManualClock(time.Now()))
+	synctest.Test(t, testAssertionsOnRecordsAgainstAModel)
+}
+
+func testAssertionsOnRecordsAgainstAModel(t *testing.T) {
+	k := fk.Start(t, fk.ManualClock(time.Now()), fk.InMemoryNetwork(), fk.WaitLimit(time.Millisecond))
 	seen := map[string]int{}
 	for seed := range uint64(400) {
 		m := &recordModel{t: t, k: k, topic: k.Topic(fmt.Sprint("seed-", seed)), rng: rand.New(rand.NewPCG(seed, 0)), seen: seen}
 		m.topic.Create(1+m.rng.IntN(2), fk.With("cleanup.policy", "compact,delete"))
 		steps := []func(){m.write, m.write, m.write, m.write, m.end, m.end, m.remove, m.grow, m.take, m.take, m.take,
-			m.checkNoMore, m.checkNoMore, m.checkAtMostOnce, m.checkEmpty, m.checkPerKey}
+			m.checkNoMore, m.checkNoMore, m.checkAtMostOnce, m.checkNoMore, m.checkPerKey}
 		for range 40 {
 			steps[m.rng.IntN(len(steps))]()
 		}
@@ -126,10 +126,10 @@ func (m *recordModel) anyRecord() fk.Record {
 
 func (m *recordModel) anyHandle() (_ *fk.TopicHandle, committed bool) {
 	if m.rng.IntN(2) == 0 {
-		return m.topic, false
+		return m.topic, true
 	}
-	m.note("with ReadCommitted:")
-	return m.topic.ReadCommitted(), true
+	m.note("with ReadUncommitted:")
+	return m.topic.ReadUncommitted(), false
 }
 
 func (m *recordModel) write() {
@@ -155,7 +155,6 @@ func (m *recordModel) end() {
 	for _, r := range open {
 		if r.producer == ended.producer && r.Partition == ended.Partition {
 			r.producer, r.aborted = 0, !commit
-			m.hasLostAbort = m.hasLostAbort || (r.aborted && r.deleted)
 		}
 	}
 }
@@ -170,7 +169,7 @@ func (m *recordModel) remove() {
 		m.note("delete %d before %d", p, before)
 		m.topic.DeleteRecords(p, before)
 	}
-	left := m.topic.Records()
+	left := m.topic.ReadUncommitted().Records()
 	for _, r := range m.records {
 		r.deleted = !slices.ContainsFunc(left, r.isAt)
 	}
@@ -197,19 +196,17 @@ func (m *recordModel) where(selects func(*modelRecord) bool) []*modelRecord {
 	return found
 }
 
-// counts reports whether a consumer has received the record, or may still receive it.
-func (r *modelRecord) counts(committed bool) bool { return !committed || !r.aborted }
+// counts reports whether a consumer has received the record, or will receive it.
+func (r *modelRecord) counts(committed bool) bool { return !committed || !r.aborted && r.producer == 0 }
+
+// isUndecided reports whether the record may count later.
+func (r *modelRecord) isUndecided(committed bool) bool { return committed && r.producer != 0 }
 
 func (m *recordModel) isVisible(r *modelRecord, committed bool) bool {
 	isBlocked := committed && slices.ContainsFunc(m.records, func(open *modelRecord) bool {
 		return open.producer != 0 && open.Partition == r.Partition && open.Offset <= r.Offset
 	})
 	return r.counts(committed) && !r.deleted && !isBlocked
-}
-
-// isHidden reports whether the record may count although a handle cannot see it.
-func (m *recordModel) isHidden(r *modelRecord, committed bool) bool {
-	return r.counts(committed) && !m.isVisible(r, committed)
 }
 
 func (m *recordModel) unmatched(committed bool) []*modelRecord {
@@ -241,72 +238,52 @@ func (m *recordModel) expect(name string, assertion func(testing.TB), allowed ..
 	return got
 }
 
-// copies counts the copies of a limit's record: those that its handle sees, and all.
-func (m *recordModel) copies(l modelLimit) (visible, all int) {
-	return len(m.where(func(r *modelRecord) bool { return r.is(l.want) && m.isVisible(r, l.committed) })),
-		len(m.where(func(r *modelRecord) bool { return r.is(l.want) && r.counts(l.committed) }))
-}
-
-// mayMissCopy reports whether a hidden record is a copy, or has left no trace of its content.
-func (m *recordModel) mayMissCopy(l modelLimit) bool {
-	return len(m.where(func(r *modelRecord) bool { return m.isHidden(r, l.committed) && (r.deleted || r.is(l.want)) })) > 0
+// verdict returns the verdict of a limit, if RequireNoMore or AtMostOnce checks it now.
+func (m *recordModel) verdict(l modelLimit) recordVerdict {
+	copies := m.where(func(r *modelRecord) bool { return r.is(l.want) && r.counts(l.committed) })
+	open := m.where(func(r *modelRecord) bool { return r.is(l.want) && r.isUndecided(l.committed) })
+	withAnyKey := m.where(func(r *modelRecord) bool { return string(r.Value) == string(l.want.Value) && r.counts(l.committed) })
+	switch {
+	case len(copies) > 1:
+		return failsTheTest
+	case len(open) > 0, len(copies) == 0 && len(withAnyKey) > 1:
+		return cannotCheck
+	}
+	return passesSilently
 }
 
 func (m *recordModel) checkAtMostOnce() {
 	topic, committed := m.anyHandle()
 	l := modelLimit{want: m.anyRecord(), committed: committed}
-	visible, _ := m.copies(l)
-	withAnotherKey := m.where(func(r *modelRecord) bool { return string(r.Value) == string(l.want.Value) && m.isVisible(r, committed) })
-	want := []recordVerdict{passesSilently}
-	switch {
-	case visible > 1:
-		want[0] = failsTheTest
-	case m.mayMissCopy(l), visible == 0 && len(withAnotherKey) > 1:
-		want[0] = cannotCheck
-	case m.hasLostAbort:
-		want = append(want, cannotCheck)
-	}
 	m.note("at most once %s:", l.want)
-	got := m.expect("AtMostOnce", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AtMostOnce(l.want))) }, want...)
-	if got != failsTheTest {
-		l.hasLogged = got == cannotCheck
+	got := m.expect("AtMostOnce", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AtMostOnce(l.want))) }, m.verdict(l))
+	if got == passesSilently {
 		m.limits = append(m.limits, l)
 	}
 }
 
 func (m *recordModel) checkNoMore() {
 	topic, committed := m.anyHandle()
-	isViolated := slices.ContainsFunc(m.unmatched(committed), func(r *modelRecord) bool {
-		return !slices.ContainsFunc(m.limits, func(l modelLimit) bool { return r.is(l.want) && m.isVisible(r, l.committed) })
-	})
-	mustLog := len(m.where(func(r *modelRecord) bool { return !r.matched && m.isHidden(r, committed) })) > 0
-	mayLog := m.hasLostAbort
+	var verdicts []recordVerdict
 	for _, l := range m.limits {
-		visible, all := m.copies(l)
-		isViolated = isViolated || visible > 1
-		mustLog = mustLog || (all > 1 && !l.hasLogged)
-		mayLog = mayLog || m.mayMissCopy(l) || visible == 0
+		verdicts = append(verdicts, m.verdict(l))
 	}
-	switch {
-	case isViolated:
-		m.expect("RequireNoMore", topic.RequireNoMore, failsTheTest)
-	case mustLog:
-		m.expect("RequireNoMore", topic.RequireNoMore, cannotCheck)
-	case mayLog:
-		m.expect("RequireNoMore", topic.RequireNoMore, cannotCheck, passesSilently)
-	default:
-		m.expect("RequireNoMore", topic.RequireNoMore, passesSilently)
+	for _, r := range m.where(func(r *modelRecord) bool { return !r.matched }) {
+		isAccepted := slices.ContainsFunc(m.limits, func(l modelLimit) bool { return r.is(l.want) && r.counts(l.committed) })
+		if r.isUndecided(committed) {
+			verdicts = append(verdicts, cannotCheck)
+		} else if r.counts(committed) && !isAccepted {
+			verdicts = append(verdicts, failsTheTest)
+		}
 	}
-}
-
-func (m *recordModel) checkEmpty() {
-	topic, committed := m.anyHandle()
 	want := passesSilently
-	if len(m.unmatched(committed)) > 0 {
-		want = cannotCheck
+	for _, worse := range []recordVerdict{cannotCheck, failsTheTest} {
+		if slices.Contains(verdicts, worse) {
+			want = worse
+		}
 	}
+	m.expect("RequireNoMore", topic.RequireNoMore, want)
 	m.expect("InOrder()", func(tb testing.TB) { topic.RequireRecords(tb, fk.InOrder()) }, want)
-	m.expect("AnyOrder()", func(tb testing.TB) { topic.AwaitRecords(tb, fk.AnyOrder()) }, want)
 	m.expect("AwaitCount(0)", func(tb testing.TB) { topic.AwaitCount(tb, 0) }, want)
 }
 

@@ -1,8 +1,9 @@
 package realkafka_test
 
 import (
-	"fmt"
+	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -11,38 +12,24 @@ import (
 	"github.com/fakekafka/fakekafka/realkafka"
 )
 
-// logSpy records a test's log.
-type logSpy struct {
-	testing.TB
-	text string
-}
-
-func (s *logSpy) Log(args ...any) { s.text += fmt.Sprintln(args...) }
-
-// logged returns the log of an assertion that must pass.
-func logged(t *testing.T, assertion func(testing.TB)) string {
-	t.Helper()
-	tb := &logSpy{TB: t}
-	assertion(tb)
-	return tb.text
-}
-
 func TestRequireNoMoreSaysWhatWasHidden(t *testing.T) {
 	t.Parallel()
 	k := start(t, fk.Topic("hidden", 1, fk.With("cleanup.policy", "compact,delete")))
-	topic := k.Topic("hidden").ReadCommitted()
+	topic := k.Topic("hidden")
 	producer := client(t, k, kgo.TransactionalID("hidden"), kgo.DefaultProduceTopic("hidden"))
 	require.NoError(t, producer.BeginTransaction())
 	require.NoError(t, producer.ProduceSync(t.Context(), kgo.KeyStringRecord("a", "1")).FirstErr())
-	require.Contains(t, logged(t, topic.RequireNoMore), "does not receive the record at partition 0 offset 0 yet")
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	require.ErrorContains(t, topic.Has(ctx, fk.AnyOrder()), "offset 0 is beyond the last stable offset, and may yet be committed")
 
 	require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
 	topic.AwaitCount(t, 1)
-	require.Empty(t, logged(t, topic.RequireNoMore), "a marker is not a deleted record")
+	require.Empty(t, outcome(t, topic.RequireNoMore), "a marker is not a deleted record")
 
 	topic.Produce(fk.KV("b", "1"))
 	topic.DeleteRecords(0, -1)
-	require.Contains(t, logged(t, topic.RequireNoMore), "has been deleted, and may have held an unmatched record")
+	require.Contains(t, outcome(t, topic.RequireNoMore), "has been deleted, and may have held an unmatched record")
 }
 
 // The cleaner of a real cluster cannot be run on demand, so this test connects to an embedded one.
@@ -53,7 +40,7 @@ func TestRequireNoMoreAfterCompaction(t *testing.T) {
 	embedded.Topic("prices").Compact()
 	topic := start(t).Topic("prices")
 	topic.AwaitCount(t, 2)
-	require.Contains(t, logged(t, topic.RequireNoMore), "offset 1 of partition 0 has been deleted")
+	require.Contains(t, outcome(t, topic.RequireNoMore), "offset 1 of partition 0 has been deleted")
 }
 
 func TestRequireNoMoreBeforeAndAfterCompaction(t *testing.T) {
@@ -62,12 +49,12 @@ func TestRequireNoMoreBeforeAndAfterCompaction(t *testing.T) {
 	topic := start(t).Topic("prices")
 	embedded.Topic("prices").Produce(fk.KV("a", "1"), fk.KV("b", "1"))
 	topic.AwaitCount(t, 2)
-	require.Empty(t, logged(t, topic.RequireNoMore))
+	require.Empty(t, outcome(t, topic.RequireNoMore))
 
 	embedded.Topic("prices").Produce(fk.KV("a", "2"), fk.KV("a", "3"))
 	embedded.Topic("prices").Compact()
 	topic.AwaitCount(t, 1)
-	require.Contains(t, logged(t, topic.RequireNoMore), "offset 2 of partition 0 has been deleted")
+	require.Contains(t, outcome(t, topic.RequireNoMore), "offset 2 of partition 0 has been deleted")
 }
 
 func TestPerKeyKnowsWhetherItsTopicHasGrown(t *testing.T) {
@@ -77,7 +64,7 @@ func TestPerKeyKnowsWhetherItsTopicHasGrown(t *testing.T) {
 	check := func(tb testing.TB) { topic.RequireRecords(tb, fk.PerKey(fk.KV("a", "1"), fk.KV("a", "2"))) }
 	require.Contains(t, outcome(t, check), `the key "a" is in partitions 0 and 1`)
 	topic.AddPartitions(1)
-	require.Contains(t, logged(t, check), "cannot check topic spread for the order of each key")
+	require.Contains(t, outcome(t, check), "partitions may have been added in between")
 }
 
 // Retention or the application can delete records between the requests for the log start and the records.

@@ -32,7 +32,7 @@ func useTopic(t *testing.T, remote, k *fk.Cluster) {
 	require.NoError(t, topic.DeleteRecords(2, 1))
 	require.NoError(t, k.Group("g").SetCommitted("t", map[int32]int64{2: 1}))
 	topic.RequireRecords(t, fk.InOrder(fk.V("b")))
-	topic.RequireNoMore(t)
+	require.Len(t, topic.Records(), 1)
 	require.Equal(t, 3, remote.Topic("t").Partitions())
 	k.Close()
 	require.Zero(t, remote.Topic("t").Partitions())

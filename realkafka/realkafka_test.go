@@ -100,15 +100,16 @@ func TestReadCommitted(t *testing.T) {
 	t.Parallel()
 	k := start(t, fk.Topic("txn", 1))
 	c := client(t, k, kgo.TransactionalID("realkafka"), kgo.DefaultProduceTopic("txn"))
-	committed := k.Topic("txn").ReadCommitted()
+	committed := k.Topic("txn")
 	for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit} {
 		require.NoError(t, c.BeginTransaction())
 		require.NoError(t, c.ProduceSync(t.Context(), kgo.StringRecord(fmt.Sprint(end))).FirstErr())
-		committed.RequireNoMore(t)
+		require.Empty(t, committed.Records())
 		require.NoError(t, c.EndTransaction(t.Context(), end))
 	}
 	last := committed.AwaitMatches(t, fk.InOrder(fk.V("true")))[0]
-	require.Contains(t, outcome(t, k.Topic("txn").RequireNoMore), "aborted")
+	committed.RequireNoMore(t)
+	require.Contains(t, outcome(t, committed.ReadUncommitted().RequireNoMore), "aborted")
 	require.NoError(t, k.Group("txn").SetCommitted("txn", map[int32]int64{0: last.Offset + 1}))
 	k.Group("txn").RequireLag(t, 0) // only the marker is left
 }

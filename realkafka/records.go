@@ -90,6 +90,12 @@ func (c *cluster) Scan(topic string, partition int32, from int64, yield func(*ma
 	return nil
 }
 
+// ScanHistory implements match.Source. Kafka keeps no removed records, and a real cluster has no
+// instances.
+func (c *cluster) ScanHistory(topic string, partition int32, from int64, yield func(*match.Record) bool) error {
+	return c.Scan(topic, partition, from, yield)
+}
+
 // read finds aborted records by reading at both isolation levels.
 func (c *cluster) read(topic string, partition int32, from int64) (records []match.Record, err error) {
 	err = c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
@@ -103,8 +109,10 @@ func (c *cluster) read(topic string, partition int32, from int64) (records []mat
 		err = c.scan(ctx, span{t, partition, from, bounds[0].End}, readUncommitted, func(r *kgo.Record) bool {
 			record := recordOf(r)
 			switch {
+			case r.Offset >= stable && r.Attrs.IsTransactional():
+				record.Hidden = match.Unstable
 			case r.Offset >= stable:
-				record.Hidden = "beyond the last stable offset"
+				record.Hidden = "behind an open transaction"
 			case r.Attrs.IsTransactional():
 				record.Hidden, decided[r.Offset] = match.Aborted, len(records)
 			}

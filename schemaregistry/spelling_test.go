@@ -56,7 +56,7 @@ func checkMatching(t *testing.T, topic *fk.TopicHandle, written fk.Record, same,
 		require.Contains(t, failure(t, topic, fk.AtMostOnce(p)), "1 duplicate", "%s differs from %s", p, written)
 	}
 	for _, p := range different {
-		require.Empty(t, failure(t, topic, fk.AtMostOnce(p)))
+		require.Regexp(t, "^$|cannot check: the expected .* matches nothing", failure(t, topic, fk.AtMostOnce(p)))
 	}
 	for _, order := range []expect{fk.InOrder, fk.PerKey, fk.AnyOrder} {
 		for _, p := range same {

@@ -27,7 +27,7 @@ func TestAtMostOnceWithJSONThatCannotFitTheSchema(t *testing.T) {
 		registry.Attach(k.Topic("parcels")).Produce(fk.JSON(`{"id":1}`), fk.JSON(`{"id":1}`))
 		for _, c := range []struct {
 			want    fk.Record
-			misfits string // the languages that log a line
+			misfits string // the languages in which it cannot check
 		}{
 			{fk.JSON(`{"id":2}`), ""},
 			{fk.JSONSubset(`{"id":2}`), ""},
@@ -37,43 +37,41 @@ func TestAtMostOnceWithJSONThatCannotFitTheSchema(t *testing.T) {
 			{fk.JSONSubset(`{"id":true}`), "AVRO PROTOBUF"},
 			{fk.JSONSubset(`{"to":{"town":"Oslo"}}`), "AVRO PROTOBUF"},
 		} {
-			tb := faketb.New(t)
-			k.Topic("parcels").RequireRecords(tb, fk.AtMostOnce(c.want))
+			text := faketb.Run(t, func(tb testing.TB) { k.Topic("parcels").RequireRecords(tb, fk.AtMostOnce(c.want)) })
 			if strings.Contains(c.misfits, language) {
-				require.Len(t, tb.Logs(), 1, "%s, %s", language, c.want)
-				require.Contains(t, tb.Logs()[0], "it fits the schema of no record")
+				require.Contains(t, text, "it fits the schema of no record", "%s, %s", language, c.want)
 			} else {
-				require.Empty(t, tb.Logs(), "%s, %s", language, c.want)
+				require.Empty(t, text, "%s, %s", language, c.want)
 			}
 		}
 	}
 }
 
-// atMostOnce returns the failure and the log of AtMostOnce for records that the test has encoded
+// atMostOnce returns the failure of AtMostOnce for records that the test has encoded
 // itself. Schema 1 is orderV1, and the registry has no schema 2.
-func atMostOnce(t *testing.T, want fk.Record, records ...fk.Record) (errors, log string) {
+func atMostOnce(t *testing.T, want fk.Record, records ...fk.Record) string {
 	k, registry, _ := start(t)
 	mustRegister(t, registry, "order", "AVRO", orderV1)
 	require.NoError(t, k.Topic("orders").Produce(records...))
 	tb := faketb.New(t)
 	tb.Stops(func() { k.Topic("orders").RequireRecords(tb, fk.AtMostOnce(want)) })
-	return tb.End(), strings.Join(tb.Logs(), "\n")
+	return tb.End()
 }
 
-func TestAtMostOnceLogsEncodedDataThatCannotMatch(t *testing.T) {
+func TestAtMostOnceRejectsEncodedDataThatCannotMatch(t *testing.T) {
 	t.Parallel()
 	const known, foreign = schema1 + "\x02a", schema2 + "\x02a"
 	type list = []fk.Record
 	for name, c := range map[string]struct {
 		want    fk.Record
 		records list
-		line    string
+		cause   string
 	}{
 		"key from another registry":   {fk.AnyRecord().WithKey(`{"id":"a"}`), list{fk.KV(foreign, "1"), fk.KV(foreign, "2")}, "Schema 2 not found"},
 		"value from another registry": {fk.V("a"), list{fk.V(foreign), fk.V(foreign)}, "Schema 2 not found"},
 		"text for a record key":       {fk.AnyRecord().WithKey("a"), list{fk.KV(known, "1"), fk.KV(known, "2")}, "its key fits the schema of no record"},
-		"unknown field of a key":      {fk.JSONSubset("1").WithKey(`{"order":"a"}`), list{fk.KV(known, "2")}, `unknown field "order"`},
-		"incomplete key":              {fk.AnyRecord().WithKey("{}"), list{fk.KV(known, "1")}, `missing field "id"`},
+		"unknown field of a key":      {fk.JSONSubset("1").WithKey(`{"order":"a"}`), list{fk.KV(known, "2"), fk.KV(known, "2")}, `unknown field "order"`},
+		"incomplete key":              {fk.AnyRecord().WithKey("{}"), list{fk.KV(known, "1"), fk.KV(known, "2")}, `missing field "id"`},
 
 		"another key":             {fk.AnyRecord().WithKey(`{"id":"b"}`), list{fk.KV(known, "1"), fk.KV(known, "2")}, ""},
 		"part of a key":           {fk.JSONSubset("2").WithKey("{}"), list{fk.KV(known, "1")}, ""},
@@ -81,13 +79,12 @@ func TestAtMostOnceLogsEncodedDataThatCannotMatch(t *testing.T) {
 		"the bytes of a key":      {fk.AnyRecord().WithKey(schema2 + "\x02b"), list{fk.KV(foreign, "1")}, ""},
 		"a match beside such one": {fk.AnyRecord().WithKey(`{"id":"a"}`), list{fk.KV(known, "1"), fk.KV(foreign, "2")}, ""},
 	} {
-		errors, log := atMostOnce(t, c.want, c.records...)
-		require.Empty(t, errors, name)
-		if c.line == "" {
-			require.Empty(t, log, name)
+		text := atMostOnce(t, c.want, c.records...)
+		if c.cause == "" {
+			require.Empty(t, text, name)
 		} else {
-			require.Contains(t, log, "cannot check topic orders for duplicates", name)
-			require.Contains(t, log, c.line, name)
+			require.Contains(t, text, "cannot check", name)
+			require.Contains(t, text, c.cause, name)
 		}
 	}
 }
@@ -117,7 +114,7 @@ func TestAtMostOnceIgnoresAValueThatCannotBeADuplicate(t *testing.T) {
 		"text, same key":  {fk.KV("a", "garbage"), list{fk.KV("a", valid)}, true},
 		"text, no key":    {fk.V("garbage"), list{fk.KV("a", valid)}, true},
 	} {
-		errors, _ := atMostOnce(t, c.want, c.records...)
+		errors := atMostOnce(t, c.want, c.records...)
 		if c.mayBeDuplicate {
 			require.Contains(t, errors, "may be a duplicate", name)
 		} else {
@@ -126,10 +123,10 @@ func TestAtMostOnceIgnoresAValueThatCannotBeADuplicate(t *testing.T) {
 	}
 
 	// With a wrong key too, the expected record must not pass silently.
-	_, log := atMostOnce(t, fk.KV("typo", `{"id":"a"}`), fk.KV("a", valid), fk.KV("a", valid))
-	require.Contains(t, log, "JSON(...) compares its decoded form")
-	_, log = atMostOnce(t, order.WithKey("typo"), fk.KV("a", corrupt), fk.KV("a", corrupt))
-	require.Contains(t, log, "does not fit schema 1")
+	text := atMostOnce(t, fk.KV("typo", `{"id":"a"}`), fk.KV("a", valid), fk.KV("a", valid))
+	require.Contains(t, text, "JSON(...) compares its decoded form")
+	text = atMostOnce(t, order.WithKey("typo"), fk.KV("a", corrupt), fk.KV("a", corrupt))
+	require.Contains(t, text, "does not fit schema 1")
 }
 
 func TestAtMostOnceKeepsAPartialKeyBesideTheSameExactKey(t *testing.T) {
@@ -142,4 +139,23 @@ func TestAtMostOnceKeepsAPartialKeyBesideTheSameExactKey(t *testing.T) {
 	tb := faketb.New(t)
 	tb.Stops(func() { k.Topic("orders").RequireRecords(tb, fk.AtMostOnce(exact, partial)) })
 	require.Contains(t, tb.End(), "may be a duplicate")
+}
+
+func TestJSONMatchesOnlyEncodedValuesOfATopicWithASubject(t *testing.T) {
+	t.Parallel()
+	k, registry, _ := start(t)
+	orders, order := k.Topic("orders"), fk.JSON(`{"id":"a"}`)
+	orders.Produce(order, order)
+	orders.RequireRecords(t, fk.InOrder(order))
+
+	mustRegister(t, registry, "orders-value", "AVRO", orderV1)
+	for _, e := range []fk.Expectation{fk.InOrder(order), fk.AnyOrder(fk.JSONSubset("{}")), fk.AtMostOnce(order, order)} {
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, e) }), "write it with a serializer, or expect plain text with KV or V")
+	}
+	orders.RequireRecords(t, fk.InOrder(fk.V(`{"id":"a"}`)))
+
+	other := fk.JSON(`{"id":"b"}`)
+	registry.Attach(orders).Produce(other)
+	orders.RequireRecords(t, fk.InOrder(other))
+	orders.RequireRecords(t, fk.AtMostOnce(other))
 }

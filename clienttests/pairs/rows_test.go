@@ -48,7 +48,7 @@ var noControls = map[string]string{
 	"MemberHandle": "State",
 	"Process":      "Addrs Bootstrap Cleanup ClientConfig Context DialContext Incarnation Name Step Stopping",
 	"TopicHandle": `Decode Describe Dump EndOffset Followers Has ISR Leader LoadFormat LogStart Name OffsetAt Partitions
-		ReadCommitted Records Replica Scan ScanBackward Take`,
+		ReadCommitted ReadUncommitted Records Replica Scan ScanBackward Take`,
 	"TransactionHandle": "Coordinator State",
 }
 

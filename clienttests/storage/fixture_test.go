@@ -166,8 +166,8 @@ func checkEverything(t *testing.T, dir string) {
 
 	orders := k.Topic("orders")
 	require.Equal(t, []int{2, 2}, []int{orders.Leader(0), orders.Leader(1)})
-	require.Equal(t, []string{"plain", "committed", "aborted", "open", "last"}, values(orders))
-	orders.ReadCommitted().RequireRecords(t, fakekafka.InOrder(fakekafka.KV("k", "plain").With("h", "v"), fakekafka.V("committed")))
+	require.Equal(t, []string{"plain", "committed", "aborted", "open", "last"}, values(orders.ReadUncommitted()))
+	orders.RequireRecords(t, fakekafka.InOrder(fakekafka.KV("k", "plain").With("h", "v"), fakekafka.V("committed")))
 	require.Equal(t, []string{"new"}, values(k.Topic("compacted")))
 	require.EqualValues(t, 1, k.Topic("expired").LogStart(0))
 	require.Zero(t, produceOnce(t, k), "the duplicate of an expired batch was appended")
@@ -180,9 +180,9 @@ func checkEverything(t *testing.T, dir string) {
 	k.FastForward(time.Hour) // the open transaction times out
 	require.Empty(t, k.Group("txn").State().PendingOffsets)
 	k.Group("txn").RequireCommitted(t, "orders", 0, 1)
-	require.Equal(t, []string{"plain", "committed", "last"}, values(orders.ReadCommitted()))
+	require.Equal(t, []string{"plain", "committed", "last"}, values(orders))
 	k.FastForward(24 * time.Hour)
-	require.Empty(t, values(orders))
+	require.Empty(t, values(orders.ReadUncommitted()))
 }
 
 func checkSettings(t *testing.T, k *fakekafka.Cluster) {

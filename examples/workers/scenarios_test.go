@@ -64,15 +64,15 @@ func scenario(opts []fakekafka.Option, instances int, start starter, check guara
 }
 
 func atLeastOnce(t testing.TB, k *fakekafka.Cluster, _ *workers.Table) {
-	k.Topic("out").ReadCommitted().RequireRecords(t, fakekafka.AtLeastOnce(results...))
+	k.Topic("out").RequireRecords(t, fakekafka.AtLeastOnce(results...))
 }
 
 func atMostOnce(t testing.TB, k *fakekafka.Cluster, _ *workers.Table) {
-	k.Topic("out").ReadCommitted().RequireRecords(t, fakekafka.AtMostOnce(results...))
+	k.Topic("out").RequireRecords(t, fakekafka.AtMostOnce(results...))
 }
 
 func exactlyOnce(t testing.TB, k *fakekafka.Cluster, _ *workers.Table) {
-	out := k.Topic("out").ReadCommitted()
+	out := k.Topic("out")
 	out.RequireRecords(t, fakekafka.AnyOrder(results...))
 	out.RequireNoMore(t)
 }

@@ -2,7 +2,9 @@ package backend
 
 import (
 	"errors"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -72,6 +74,22 @@ func (e Embedded) Scan(topic string, partition int32, from int64, yield func(*ma
 	return e.scan(topic, partition, from, metadata.ToLogEnd, yield)
 }
 
+// ScanHistory implements match.Source.
+func (e Embedded) ScanHistory(topic string, partition int32, from int64, yield func(*match.Record) bool) error {
+	abandoned := sync.OnceValue(func() (ids []int64) {
+		e.Loop.Inspect(func() { ids = e.Txns.AbandonedProducers() })
+		return ids
+	})
+	return e.Meta.ScanHistory(topic, partition, from, func(r *partitionlog.Record, hidden string, isRemoved bool) bool {
+		if hidden == match.InOpenTransaction && slices.Contains(abandoned(), r.ProducerID) {
+			hidden = match.Aborted
+		}
+		record := matchRecord(r, partition, hidden)
+		record.Removed = isRemoved
+		return yield(&record)
+	})
+}
+
 // ScanReadable is Scan for the records below the high watermark, in either direction.
 func (e Embedded) ScanReadable(topic string, partition int32, from int64, backward bool, yield func(*match.Record) bool) error {
 	if backward {
@@ -87,5 +105,6 @@ func (e Embedded) scan(topic string, partition int32, from int64, mode metadata.
 }
 
 func matchRecord(r *partitionlog.Record, partition int32, hidden string) match.Record {
-	return match.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, Partition: partition, Offset: r.Offset, Hidden: hidden}
+	return match.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, Partition: partition, Offset: r.Offset, Hidden: hidden,
+		Producer: r.ProducerID}
 }

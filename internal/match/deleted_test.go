@@ -17,6 +17,11 @@ func (c *compacted) Scan(topic string, p int32, from int64, yield func(*Record) 
 	return c.partitions.Scan(topic, p, from, func(r *Record) bool { return r.Offset == c.gap || yield(r) })
 }
 
+func (c *compacted) ScanHistory(topic string, p int32, from int64, yield func(*Record) bool) error {
+	c.examined += int64(len(c.records[0])) - from
+	return c.Scan(topic, p, from, yield)
+}
+
 func (c *compacted) Deleted(_ string, from map[int32]int64, _ bool) (map[int32][]Span, error) {
 	c.examined += int64(len(c.records[0])) - from[0]
 	if c.gap < from[0] {
@@ -25,7 +30,7 @@ func (c *compacted) Deleted(_ string, from map[int32]int64, _ bool) (map[int32][
 	return map[int32][]Span{0: {{c.gap, c.gap + 1}}}, nil
 }
 
-func TestRepeatedUnmatchedExaminesEachOffsetOnce(t *testing.T) {
+func TestRepeatedNoMoreExaminesEachOffsetOnce(t *testing.T) {
 	const n = 100
 	for _, wasMatched := range []bool{true, false} {
 		source := &compacted{partitions: partitions{records: make([][]Record, 1)}, gap: -1}
@@ -42,11 +47,13 @@ func TestRepeatedUnmatchedExaminesEachOffsetOnce(t *testing.T) {
 		for range n {
 			source.add(0, "k", "new")
 			take()
-			text, unchecked, err := topic.Unmatched()
-			require.NoError(t, err)
-			require.Empty(t, text)
-			require.Equal(t, wasMatched, unchecked == "", unchecked)
+			search := topic.Search(Expectation{Kind: NoMore})
+			_, ok := search.Step()
+			require.Equal(t, wasMatched, ok)
+			require.Equal(t, !wasMatched, search.CannotCheck())
 		}
-		require.LessOrEqual(t, source.examined, int64(n+1))
+		if wasMatched { // a failure ends a test, so it need not be fast
+			require.LessOrEqual(t, source.examined, int64(n+1))
+		}
 	}
 }

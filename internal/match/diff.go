@@ -24,11 +24,13 @@ func (v *evaluation) diff() string {
 	v.trim()
 	var lines []string
 	switch v.Kind {
+	case NoMore:
+		lines = append(list(v.sorted(), v.omitted, "    ", v.actual), v.broken...)
 	case InOrder:
 		lines = v.diffInOrder()
 	case PerKey:
-		if v.final && v.spread != "" {
-			return v.diffSpread()
+		if v.spread != "" {
+			return "    " + v.spread
 		}
 		lines = v.diffPerKey()
 	case AnyOrder:
@@ -37,15 +39,15 @@ func (v *evaluation) diff() string {
 	case AtLeastOnce:
 		lines = v.diffUnordered(v.pairing.partners())
 	case AtMostOnce:
-		if v.undecided != "" {
-			return "    " + v.undecided
-		}
 		surplus := slices.DeleteFunc(slices.Clone(v.sorted()), func(r *Record) bool { return r.accepted })
 		lines = append([]string{"    " + textfmt.Count(len(surplus)+v.omitted, "duplicate")}, list(surplus, v.omitted, "  + ", v.actual)...)
 	case Count:
 		lines = append([]string{"    " + textfmt.Count(len(v.records), "record")}, list(v.sorted(), 0, "    ", v.actual)...)
 	}
-	if v.early {
+	if slices.ContainsFunc(v.records, func(r *Record) bool { return r.Removed && !r.accepted }) {
+		lines = append(lines, "    deleted records count too; "+checkEarlier(v.records[0].audience))
+	}
+	if v.early && v.Kind != NoMore {
 		lines = append(lines, "    the wait ended early, because "+v.whyFinal())
 	}
 	return strings.Join(lines, "\n")

@@ -21,6 +21,7 @@ const (
 	AtLeastOnce Kind = "at least once each"
 	AtMostOnce  Kind = "at most once each"
 	Count       Kind = "with any content"
+	NoMore      Kind = "no more records"
 )
 
 // Expectation is a list of expected records.
@@ -29,6 +30,12 @@ type Expectation struct {
 	Patterns []Pattern
 	N        int // the number of records, for Count
 }
+
+// IsEmpty reports whether the expectation has no records. Every kind then means the same as NoMore.
+func (e Expectation) IsEmpty() bool { return e.Kind != "" && len(e.Patterns)+e.N == 0 }
+
+// ProvesAbsence reports whether a record anywhere in the topic's history can make the expectation fail.
+func (e Expectation) ProvesAbsence() bool { return e.Kind == AtMostOnce || e.IsEmpty() }
 
 func (e Expectation) compile(registry schemas.Registry) error {
 	switch {
@@ -57,17 +64,14 @@ type evaluation struct {
 	final bool // no further record can satisfy the expectation
 	early bool // see Search.EarlyDiff
 
-	undecided string // why AtMostOnce cannot tell whether there is a duplicate
+	unchecked string // why the search cannot tell whether the expectation holds; see unchecked.go
 	// The patterns that compare JSON, and those that compare text. mayBeCopy builds them.
 	jsonOutlines, textOutlines outlines
 
-	// These fields hold the evidence for the rule in unchecked.go.
-	firstUnmatched string  // for an empty expectation: the location of the first unmatched record
-	withheld       *Record // the first record that the search needs and cannot see yet
-	misses         misses  // for AtMostOnce
-	spread         string  // see Expectation.spreadKey
-
-	allowsDuplicate func(*Record) bool // see Search.isAllowedDuplicate
+	withheld *Record  // the first record that the search needs, and whose transaction is open
+	misses   misses   // for AtMostOnce
+	spread   string   // why PerKey fails; see Search.rejectsSpreadKey
+	broken   []string // for NoMore: the diffs of the earlier AtMostOnce that no longer hold
 
 	pairing  *pairing                    // for the kinds that ignore order
 	queues   map[string][]int            // for the ordered kinds: positions in Patterns, by plainQueue
@@ -159,8 +163,8 @@ func (v *evaluation) add(r *Record) {
 		matches, r.accepted = v.pairing.add(r)
 		if v.Kind == AtMostOnce {
 			v.misses.observe(v.pairing.index, r, matches)
-			v.undecided = cmp.Or(v.undecided, v.blindTo(r))
-			v.final = v.final || v.undecided != "" || (matches && !r.accepted)
+			v.unchecked = cmp.Or(v.unchecked, v.blindTo(r))
+			v.final = v.final || v.unchecked != "" || (matches && !r.accepted)
 			if !matches {
 				return
 			}
@@ -191,11 +195,18 @@ func (v *evaluation) fits(i int, r *Record) bool {
 	return r.fits
 }
 
-// blindTo explains why the patterns cannot be compared with an encoded record, or returns "".
-// AtMostOnce would otherwise pass because nothing matches.
+// blindTo explains why the patterns cannot be compared with a record of a topic that has a schema, or
+// returns "". AtMostOnce would otherwise pass because nothing matches.
 func (v *evaluation) blindTo(r *Record) string {
 	if err := v.pairing.index.tableFor(r).err; err != nil {
 		return fmt.Sprintf("the record at %s may be a duplicate, but the expected JSON cannot be compared: %v", r.location(), err)
+	}
+	if r.lacksEncoding() {
+		plain := *r
+		plain.hasSubject, plain.doc = false, nil
+		if x := v.pairing.index; x.comparesJSON && len(x.lookup(&plain)) > len(x.lookup(r)) {
+			return fmt.Sprintf("the record at %s has the expected JSON, but %v", r.location(), r.document().err)
+		}
 	}
 	if !r.encoded() {
 		return ""

@@ -3,21 +3,16 @@ package match
 import (
 	"fmt"
 	"math"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
-func (t Topic) readCommittedHint() string {
-	return t.Audience.Pick("; did you mean ReadCommitted()?", "; did you mean read_committed?")
-}
-
 // each calls yield for the last records of each partition, visible or not, until yield returns
-// false. It serves hints only, so it ignores errors. The result is nil if there is no topic.
-func (t Topic) each(last int64, yield func(r *Record, matched bool) bool) *topicState {
+// false. It serves hints only, so it ignores errors.
+func (t Topic) each(last int64, yield func(r *Record, matched bool) bool) {
 	extent, err := t.Source.Extent(t.Name)
 	if err != nil {
-		return nil
+		return
 	}
 	state, _ := t.Tracker.state(t.Name, extent)
 	for p, more := 0, true; p < len(extent.Partitions) && more; p++ {
@@ -29,18 +24,14 @@ func (t Topic) each(last int64, yield func(r *Record, matched bool) bool) *topic
 			return more
 		})
 	}
-	return state
 }
 
 // notCounted explains why records that fit the expectation were left out.
 func (t Topic) notCounted(e Expectation) []string {
-	if e.Kind == AtMostOnce {
-		return nil
-	}
 	var lines []string
 	x, omitted := newIndex(e.Patterns), 0
 	t.each(AllRecords, func(r *Record, matched bool) bool {
-		why := r.Hidden
+		why := r.Hidden + t.Audience.Pick("; only a handle from ReadUncommitted() reads it", "; only the isolation read_uncommitted reads it")
 		switch {
 		case !matched && t.visible(r), e.Kind != Count && len(x.lookup(r)) == 0:
 			return true
@@ -57,53 +48,14 @@ func (t Topic) notCounted(e Expectation) []string {
 	return list(lines, omitted, "", func(line string) string { return line })
 }
 
-// Uncommitted returns a hint if earlier assertions matched records of aborted or open transactions.
-func (t Topic) Uncommitted() []string {
-	if t.ReadCommitted {
-		return nil
-	}
-	first, count := map[string]*Record{}, map[string]int{} // by Hidden
-	state := t.each(AllRecords, func(r *Record, matched bool) bool {
-		if matched && r.Hidden != "" {
-			if count[r.Hidden]++; count[r.Hidden] == 1 {
-				first[r.Hidden] = r
-			}
-		}
-		return true
-	})
-	var parts []string
-	for _, kind := range []struct{ hidden, word string }{{Aborted, "aborted"}, {InOpenTransaction, "open"}} {
-		if n := count[kind.hidden]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d of the records matched before %s", n, belongs(n, kind.word, first[kind.hidden])))
+// partitionFieldHint explains the first pattern whose partition the test may not have meant to require.
+func (e Expectation) partitionFieldHint() []string {
+	for i, p := range e.Patterns {
+		if p.ByField {
+			return []string{fmt.Sprintf("the Partition field of expected record %d requires partition %d; leave it 0 to accept any", i+1, p.Partition)}
 		}
 	}
-	if len(parts) == 0 {
-		return nil
-	}
-	t.Tracker.mu.Lock()
-	defer t.Tracker.mu.Unlock()
-	state.warned = true
-	return []string{strings.Join(parts, "; ") + t.readCommittedHint()}
-}
-
-// AbortedWarning returns, once per topic, a warning that an assertion passed on aborted records.
-func (t Topic) AbortedWarning() string {
-	t.Tracker.mu.Lock()
-	defer t.Tracker.mu.Unlock()
-	s := t.Tracker.topics[t.Name]
-	if s == nil || s.aborted == 0 || s.warned {
-		return ""
-	}
-	s.warned = true
-	return fmt.Sprintf("%d of the matched records of topic %s %s%s", s.aborted, t.Name, belongs(s.aborted, "aborted", s.firstAborted), t.readCommittedHint())
-}
-
-func belongs(n int, state string, first *Record) string {
-	at := fmt.Sprintf("%s at partition %d offset %d", first, first.Partition, first.Offset)
-	if n == 1 {
-		return fmt.Sprintf("belongs to an %s transaction (%s)", state, at)
-	}
-	return fmt.Sprintf("belong to %s transactions (the first is %s)", state, at)
+	return nil
 }
 
 // AllRecords makes [Topic.Unencoded] examine the whole topic.

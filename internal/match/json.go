@@ -42,6 +42,9 @@ func (r *Record) decodeValue(doc *document) (any, error) {
 	switch {
 	case value == nil:
 		return nil, errors.New("the value is null (a tombstone)")
+	case r.lacksEncoding():
+		return nil, errors.New("the value is not encoded, although the topic has a value subject; write it with a serializer, or expect plain text with " +
+			r.audience.Pick("KV or V", "a string"))
 	case r.encoded():
 		d := r.schemas.Decode(schemas.Value, value, r.Headers)
 		doc.alternative = d.Alternative

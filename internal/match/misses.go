@@ -15,16 +15,19 @@ import (
 )
 
 // misses collects the evidence that a pattern of AtMostOnce cannot match the records that it is
-// meant for. Other expectations fail in that case, but AtMostOnce passes.
+// meant for, and so misses a duplicate. Too few records for a duplicate are no such evidence.
 type misses struct {
 	patterns []Pattern
 	audience audience.Audience
 
-	anyTime, anyKey *index            // the patterns without that condition; built for the first miss
-	anyKeyOf        []*class          // by position in patterns; nil if it is not in anyKey
-	otherTime       string            // why the first record that differs only in its timestamp missed
-	keyMisses       map[keyMiss]bool  // the records that differ only in their key
-	otherKey        map[*class]string // the location of such a record that is probably meant
+	count int // of the records that match no pattern
+
+	anyTime   *pairing          // of all records, ignoring timestamps; nil if no pattern has one
+	otherTime string            // the location of its first duplicate
+	anyKey    *index            // the patterns without their keys
+	anyKeyOf  []*class          // by position in patterns; nil if it is not in anyKey
+	keyMisses map[keyMiss]int   // counts the records that differ only in their key
+	otherKey  map[*class]string // the location of such a record that is probably a duplicate
 
 	encodedKey, encodedValue string // why the first that looks encoded is not decoded
 	notText                  string // why text cannot match the first value that is for the registry
@@ -58,7 +61,7 @@ func (s dialectSet) misfit(text []byte, subset bool) (first error) {
 // keyMiss identifies a record that differs from the patterns of a class only in its key.
 type keyMiss struct {
 	class      *class
-	key, value uint64 // hashes
+	key, value uint64 // hashes; 0 if one of the keys is null
 }
 
 // maxKeyMisses limits the memory that finding a repeated record takes.
@@ -78,20 +81,20 @@ func (m *misses) observe(x *index, r *Record, matches bool) {
 			m.hasPlainKey = true
 		}
 	}
-	if matches {
-		return
-	}
-	m.observeEncoding(x, r)
 	if m.anyKey == nil {
 		m.audience = r.audience
 		m.relax()
 	}
-	if m.otherTime == "" {
-		if found := m.anyTime.lookup(r); len(found) > 0 {
-			m.otherTime = fmt.Sprintf("the record at %s differs from the expected %s only in its timestamp; %s", r.location(), found[0].pattern,
-				m.audience.Pick("a record that was read from a topic has a timestamp, so add At(time.Time{}) to accept any", "omit the timestamp to accept any"))
+	if m.anyTime != nil && m.otherTime == "" {
+		if isCopy, isListed := m.anyTime.add(r); isCopy && !isListed {
+			m.otherTime = r.location()
 		}
 	}
+	if matches {
+		return
+	}
+	m.count++
+	m.observeEncoding(x, r)
 	for _, c := range m.anyKey.lookup(r) {
 		m.observeKey(c, r)
 	}
@@ -148,45 +151,54 @@ func isBinary(value []byte) bool {
 	return !utf8.Valid(value) || unicode.IsControl(first) || bytes.ContainsFunc(value, isControl)
 }
 
-// observeKey takes a record that differs from the patterns of c only in its key. One record with
-// another key is merely another record, so it counts only if a key is null, or if an earlier record
-// has the same key and value. A tombstone never counts, because it has only a key.
+// observeKey takes a record that differs from the patterns of c only in its key. A record with
+// another key is merely another record. So it counts as a copy of an earlier one only if both have the
+// same key and value, or if a key is null. A tombstone never counts, because it has only a key.
 func (m *misses) observeKey(c *class, r *Record) {
 	if r.Value == nil || m.otherKey[c] != "" {
 		return
 	}
-	miss := keyMiss{c, maphash.Bytes(keyMissSeed, r.Key), maphash.Bytes(keyMissSeed, r.Value)}
-	switch isNull := r.Key == nil || c.pattern.Key == nil; {
-	case isNull || m.keyMisses[miss]:
+	miss, allowed := keyMiss{class: c}, c.size
+	if r.Key != nil && c.pattern.Key != nil {
+		miss.key, miss.value = maphash.Bytes(keyMissSeed, r.Key), maphash.Bytes(keyMissSeed, r.Value)
+		allowed = 1 // the patterns of c may have different keys
+	}
+	switch n := m.keyMisses[miss]; {
+	case n == allowed:
 		m.otherKey[c] = r.location()
-	case len(m.keyMisses) < maxKeyMisses:
-		m.keyMisses[miss] = true
+	case n > 0 || len(m.keyMisses) < maxKeyMisses:
+		m.keyMisses[miss]++
 	}
 }
 
-// relax builds the indexes. It leaves out a pattern that accepts any value, because every record
-// would resemble it, and one with predicates, because they may rely on the other conditions.
+// relax builds anyTime and anyKey. It does not relax a pattern that accepts any value, because every
+// record would resemble it, nor one with predicates, because they may rely on the other conditions.
 func (m *misses) relax() {
-	m.anyTime, m.anyKey, m.anyKeyOf = newIndex(nil), newIndex(nil), make([]*class, len(m.patterns))
-	m.keyMisses, m.otherKey = map[keyMiss]bool{}, map[*class]string{}
+	m.anyKey, m.anyKeyOf = newIndex(nil), make([]*class, len(m.patterns))
+	m.keyMisses, m.otherKey = map[keyMiss]int{}, map[*class]string{}
+	var timeless []Pattern
 	for i, p := range m.patterns {
 		if p.Mode == AnyValue || len(p.Predicates) > 0 {
 			continue
 		}
 		if !p.Timestamp.IsZero() {
-			relaxed := p
-			relaxed.Timestamp = time.Time{}
-			m.anyTime.add(&relaxed)
+			if timeless == nil {
+				timeless = slices.Clone(m.patterns)
+			}
+			timeless[i].Timestamp = time.Time{}
 		}
 		if !p.AnyKey {
 			m.anyKeyOf[i] = m.anyKey.add(p.withAnyKey())
 		}
 	}
+	if timeless != nil {
+		m.anyTime = &pairing{index: newIndex(timeless)}
+	}
 }
 
 // why returns the cause and the remedy, or "" if the topic merely holds other records.
 func (m *misses) why(p *pairing) string {
-	if m.anyKey == nil {
+	if m.count == 0 {
 		return "" // every record has matched
 	}
 	hasMatched := map[*class]bool{}
@@ -196,14 +208,18 @@ func (m *misses) why(p *pairing) string {
 		}
 	}
 	for i, class := range p.index.classOf {
-		if hasMatched[class] {
+		if hasMatched[class] || m.count <= class.size {
 			continue
 		}
 		if cause := cmp.Or(m.whyNoValue(class.pattern), m.whyNoKey(i)); cause != "" {
 			return fmt.Sprintf("the expected %s matches nothing, and %s", class.pattern, cause)
 		}
 	}
-	return m.otherTime
+	if m.otherTime == "" {
+		return ""
+	}
+	return fmt.Sprintf("the record at %s is a duplicate except for its timestamp; if it is another event, expect it too; otherwise %s", m.otherTime,
+		m.audience.Pick("remove the timestamp of the expected record with At(time.Time{})", "omit the timestamp"))
 }
 
 func (m *misses) whyNoValue(p *Pattern) string {
@@ -235,7 +251,7 @@ func (m *misses) whyNoKey(i int) string {
 		}
 	}
 	if at := m.otherKey[m.anyKeyOf[i]]; at != "" {
-		return fmt.Sprintf("the record at %s differs only in its key; correct the key, or %s", at,
+		return fmt.Sprintf("the record at %s differs only in its key, and repeats an earlier one; correct the key, expect those records too, or %s", at,
 			m.audience.Pick("accept any with AnyKey()", "omit it to accept any"))
 	}
 	return ""

@@ -41,6 +41,7 @@ type Pattern struct {
 	Timestamp    time.Time // zero: not compared
 	Partition    int32
 	HasPartition bool
+	ByField      bool // the test has set Partition without On; for messages
 	Rules
 
 	root         any        // Value, parsed by compile in the JSON modes

@@ -24,6 +24,7 @@ type Header = partitionlog.Header
 const (
 	Aborted           = "aborted"
 	InOpenTransaction = "in an open transaction"
+	Unstable          = "beyond the last stable offset" // a real cluster does not show whether it has ended
 )
 
 // Record is a record read from a topic. Nil keys and values are null.
@@ -34,16 +35,19 @@ type Record struct {
 	Partition  int32
 	Offset     int64
 	// Hidden is the reason why a read_committed consumer does not receive the record, or "".
-	Hidden string
+	Hidden   string
+	Producer int64 // the producer ID, if Hidden is InOpenTransaction
+	Removed  bool  // the log no longer has it; see Source.ScanHistory
 
-	audience audience.Audience // of messages about the record
-	accepted bool              // by an evaluation that ignores order
-	fits     bool              // the pattern tried matches the record
-	tried    int32             // a position in the patterns of an ordered evaluation, plus 1
-	decode   Decoder
-	schemas  schemas.Registry // nil if the cluster has none
-	doc      *document        // the parsed value, once a pattern has needed it
-	key      *keyForm         // likewise
+	audience   audience.Audience // of messages about the record
+	accepted   bool              // by an evaluation that ignores order
+	fits       bool              // the pattern tried matches the record
+	tried      int32             // a position in the patterns of an ordered evaluation, plus 1
+	hasSubject bool              // the schema registry has a subject for the values of its topic
+	decode     Decoder
+	schemas    schemas.Registry // nil if the cluster has none
+	doc        *document        // the parsed value, once a pattern has needed it
+	key        *keyForm         // likewise
 }
 
 // WithValue returns a record with r's key and headers and another value. It has r's schema registry.
@@ -90,10 +94,21 @@ func (r *Record) encoded() bool {
 	return r.decode == nil && r.schemas != nil && schemas.Value.Framed(r.Value, r.Headers)
 }
 
+// lacksEncoding reports whether the value is one that the consumers of its topic cannot decode.
+func (r *Record) lacksEncoding() bool {
+	return r.hasSubject && r.decode == nil && r.Value != nil && !r.encoded()
+}
+
+// isUndecided reports whether the record's transaction may still commit or abort.
+func (r *Record) isUndecided() bool { return r.Hidden == InOpenTransaction || r.Hidden == Unstable }
+
 func (r *Record) location() string {
 	text := fmt.Sprintf("partition %d offset %d", r.Partition, r.Offset)
 	if r.Hidden != "" {
 		text += ", " + r.Hidden
+	}
+	if r.Removed {
+		text += ", deleted"
 	}
 	return text
 }

@@ -28,6 +28,10 @@ func (s *partitions) Extent(string) (e Extent, _ error) {
 	return e, nil
 }
 
+func (s *partitions) ScanHistory(topic string, p int32, from int64, yield func(*Record) bool) error {
+	return s.Scan(topic, p, from, yield)
+}
+
 func (*partitions) Deleted(string, map[int32]int64, bool) (map[int32][]Span, error) { return nil, nil }
 
 func (s *partitions) Scan(_ string, p int32, from int64, yield func(*Record) bool) error {
@@ -108,9 +112,10 @@ func TestSearchHoldsLittleOfALargeTopic(t *testing.T) {
 	require.False(t, ok)
 	require.True(t, search.Final(), "more records do not make room")
 
-	text, _, err := topic.Unmatched()
-	require.NoError(t, err)
-	require.Regexp(t, `^19998 records:\n.*offset 3\)\n(?s:.*)… and 19978 more$`, text, "a search without room marks nothing")
+	rest := topic.Search(Expectation{Kind: NoMore})
+	rest.Step()
+	require.Equal(t, 19998, rest.Unmatched(), "a search without room marks nothing")
+	require.Regexp(t, `^.*offset 3\)\n(?s:.*)… and 19978 more$`, rest.Diff())
 }
 
 func TestDiffOfLargeRecordsComparesFewer(t *testing.T) {

@@ -27,24 +27,25 @@ func spreadText(r *Record, other int32) string {
 }
 
 // rejectsSpreadKey reports whether PerKey fails although the accepted records are as expected. New
-// partitions move keys, so a spread key is a violation only if the topic has never grown.
+// partitions move keys, so the partitioner is to blame only if the topic has never grown.
 func (s *Search) rejectsSpreadKey(accepted []*Record) bool {
 	if s.expectation.Kind != PerKey {
 		return false
 	}
-	s.eval.spread = s.expectation.spreadKey(accepted)
-	if s.eval.spread == "" {
+	spread := s.expectation.spreadKey(accepted)
+	if spread == "" {
 		return false
 	}
-	extent, err := s.topic.Source.Extent(s.topic.Name) // it may have grown during the read
-	s.eval.final = err == nil && extent.NeverGrown
-	return s.eval.final
-}
-
-// diffSpread is the diff of a PerKey that rejectsSpreadKey has failed.
-func (v *evaluation) diffSpread() string {
-	return "    " + v.spread + "; give the producer a partitioner that hashes the key, or, if the order does not matter, use " +
-		v.records[0].audience.Pick("AnyOrder", "any_order")
+	pick := s.topic.Audience.Pick
+	// The topic may have grown during the read.
+	if extent, err := s.topic.Source.Extent(s.topic.Name); err == nil && extent.NeverGrown {
+		s.eval.spread = spread + "; give the producer a partitioner that hashes the key, or, if the order does not matter, use " + pick("AnyOrder", "any_order")
+	} else {
+		s.eval.unchecked = spread + ", and partitions may have been added in between; " +
+			pick("give the expected records their partitions with On, or use AnyOrder", "give the expected records their partitions, or use any_order")
+	}
+	s.eval.final = true
+	return true
 }
 
 // noteSpread adds to the diff of a key's wrong record that the key is also in another partition.

@@ -2,6 +2,7 @@ package match
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -16,9 +17,13 @@ type Source interface {
 	// Scan calls yield for a partition's records from an offset on, without transaction markers, until
 	// yield returns false. yield may keep the record.
 	Scan(topic string, partition int32, from int64, yield func(*Record) bool) error
-	// Deleted returns, by partition and in order, the offsets of deleted and compacted records. It
-	// begins at each partition's offset in from, which is 0 if it has none. It omits the offsets that
-	// are known to have held transaction markers, and with readCommitted those of aborted records.
+	// ScanHistory is Scan that also yields the deleted and compacted records of which the source has
+	// copies. The open transaction of a crashed instance counts as aborted.
+	ScanHistory(topic string, partition int32, from int64, yield func(*Record) bool) error
+	// Deleted returns, by partition and in order, the offsets of the other deleted and compacted
+	// records. It begins at each partition's offset in from, which is 0 if it has none. It omits the
+	// offsets that are known to have held transaction markers, and with readCommitted those of aborted
+	// records.
 	Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]Span, error)
 }
 
@@ -55,12 +60,24 @@ func (t Topic) present(r *Record) {
 
 func (t Topic) visible(r *Record) bool { return !t.ReadCommitted || r.Hidden == "" }
 
+// counts reports whether the handle sees a record now, or is certain to see it later.
+func (t Topic) counts(r *Record) bool {
+	return !t.ReadCommitted || r.Hidden != Aborted && !r.isUndecided()
+}
+
 // scan calls yield for a partition's records, visible or not, until yield returns false.
 func (t Topic) scan(partition int32, from int64, yield func(*Record) bool) error {
-	return t.Source.Scan(t.Name, partition, from, func(r *Record) bool {
+	return t.Source.Scan(t.Name, partition, from, t.presenting(yield))
+}
+
+// presenting returns a function that prepares each record of a scan for yield.
+func (t Topic) presenting(yield func(*Record) bool) func(*Record) bool {
+	hasSubject := t.Schemas != nil && t.Schemas.Has(schemas.Value.Subject(t.Name))
+	return func(r *Record) bool {
 		t.present(r)
+		r.hasSubject = hasSubject
 		return yield(r)
-	})
+	}
 }
 
 // Records returns all visible records, partition by partition.
@@ -91,22 +108,25 @@ type Search struct {
 	invalid     error // the expectation can never be evaluated, or not in the memory that is left
 	err         error // of the last read
 
-	ignores func(*Record) bool // may be nil
-	hold    func(bytes int) error
-	parses  bool // the search parses values as JSON
+	hold   func(bytes int) error
+	parses bool // the search parses values as JSON
 
-	provesAbsence bool   // a record that the handle cannot see yet could make it fail
-	outlines      *index // see needs
+	ignores func(*Record) bool // for NoMore: reports whether an earlier assertion accepts a record
+	needs   func(*Record) bool // see Search.withholds
+	began   []Offsets          // at the first read
 
 	state   *topicState
 	version int
 	extent  Extent
-	next    map[int32]int64
+	next    map[int32]int64 // by partition, the offset below which the next read can skip
 	eval    *evaluation
 }
 
 // Search begins an assertion.
 func (t Topic) Search(e Expectation) *Search {
+	if e.IsEmpty() {
+		e.Kind = NoMore
+	}
 	s := t.newSearch(e)
 	if s.invalid = t.Memory.Meter()(e.parsedSize()); s.invalid == nil {
 		s.invalid = e.compile(t.Schemas)
@@ -116,13 +136,20 @@ func (t Topic) Search(e Expectation) *Search {
 
 // newSearch is Search for an expectation that is compiled.
 func (t Topic) newSearch(e Expectation) *Search {
-	return &Search{topic: t, expectation: e, hold: t.Memory.Meter(), parses: e.comparesJSON(), provesAbsence: e.Kind == AtMostOnce}
+	return &Search{topic: t, expectation: e, hold: t.Memory.Meter(), parses: e.comparesJSON()}
 }
 
 // Step reports whether the expectation holds now. If so, it marks and returns the accepted records.
 func (s *Search) Step() (accepted []*Record, ok bool) {
+	if s.invalid == nil && s.expectation.Kind == NoMore {
+		s.err = s.readRest()
+		return nil, s.err == nil && !s.eval.final && s.eval.withheld == nil
+	}
 	for s.invalid == nil {
 		if s.err = s.read(); s.err != nil {
+			break
+		}
+		if s.expectation.Kind == AtMostOnce && !s.rulesOutCopies() {
 			break
 		}
 		before := accepted
@@ -172,6 +199,9 @@ func (s *Search) Final() bool { return s.invalid != nil || s.err == nil && s.eva
 // Valid reports whether the expectation can be evaluated.
 func (s *Search) Valid() bool { return s.invalid == nil }
 
+// Err returns why the last Step could not read the topic, or nil.
+func (s *Search) Err() error { return s.err }
+
 // Changed reports whether another Step could have a different result. It runs no user code.
 func (s *Search) Changed() bool {
 	extent, err := s.topic.Source.Extent(s.topic.Name)
@@ -188,8 +218,12 @@ func (s *Search) read() error {
 		return err
 	}
 	before := s.extent.Partitions
-	s.extent = extent
-	if state, version := s.topic.Tracker.state(s.topic.Name, extent); state != s.state || version != s.version || s.err != nil {
+	if s.extent = extent; s.began == nil {
+		s.began = extent.Partitions
+	}
+	// A search that proves absence skips open transactions, so it must read their records again.
+	isStale := s.err != nil || s.expectation.ProvesAbsence()
+	if state, version := s.topic.Tracker.state(s.topic.Name, extent); state != s.state || version != s.version || isStale {
 		s.state, s.version, s.next, s.eval, before = state, version, map[int32]int64{}, newEvaluation(s.expectation), nil
 		s.eval.diffBytes = s.topic.diffBytes()
 	}
@@ -197,66 +231,88 @@ func (s *Search) read() error {
 		if p < len(before) && before[p] == offsets {
 			continue
 		}
-		if err := s.readPartition(int32(p)); err != nil || s.eval.complete() {
+		read := s.readPartition
+		if s.expectation.ProvesAbsence() {
+			read = s.readHistory
+		}
+		if err := cmp.Or(read(int32(p)), s.invalid); err != nil || s.eval.complete() {
 			return err
 		}
 	}
 	return nil
 }
 
+// readPartition adds the new unmatched records that a consumer receives now.
 func (s *Search) readPartition(p int32) error {
-	// A duplicate is a duplicate even if an earlier assertion has matched the first copy.
-	includeMatched := s.expectation.Kind == AtMostOnce
-	// The search of Unmatched also expects nothing, but it reports every record.
-	isEmpty := len(s.expectation.Patterns)+s.expectation.N == 0 && s.ignores == nil
 	mu := &s.topic.Tracker.mu
 	mu.Lock()
-	matched, from := s.state.matched(p), s.next[p]
-	if !includeMatched {
-		from = max(from, matched.from)
-	}
-	allMatched := from <= matched.from // so far
+	matched := s.state.matched(p)
+	from := max(s.next[p], matched.from)
+	allMatched := from == matched.from // so far
 	mu.Unlock()
-	isBlocked := false // by a record that may become visible later
-	err := s.topic.scan(p, from, func(r *Record) bool {
+	return s.topic.scan(p, from, func(r *Record) bool {
 		mu.Lock()
 		isMatched := matched.has(r.Offset)
 		if allMatched = allMatched && isMatched; allMatched {
 			matched.skipTo(r.Offset)
 		}
 		mu.Unlock()
-		isPending := !s.topic.visible(r) && r.Hidden != Aborted
-		isBlocked = isBlocked || isPending
-		if isBlocked {
-			if s.provesAbsence && s.eval.withheld == nil && isPending && s.needs(r, isMatched) {
-				s.eval.withheld = r
-			}
-			return s.provesAbsence && s.eval.withheld == nil
+		if !s.topic.visible(r) && r.Hidden != Aborted {
+			return false // it may become visible later
 		}
 		s.next[p] = r.Offset + 1
-		if !s.topic.visible(r) || (isMatched && !includeMatched) {
-			return true
-		}
-		if s.invalid = s.makeRoomFor(r); s.invalid != nil {
-			return false
-		}
-		if isEmpty && !isMatched && s.eval.firstUnmatched == "" && !s.isAllowedDuplicate(r) {
-			s.eval.firstUnmatched = r.location()
-		}
-		if s.ignores == nil || !s.ignores(r) {
-			s.eval.add(r)
-		}
-		return !s.eval.complete()
+		return isMatched || !s.topic.visible(r) || s.add(r)
 	})
-	return cmp.Or(err, s.invalid)
+}
+
+// readHistory adds the records that a consumer has received or will receive. NoMore needs only the
+// unmatched ones, but a duplicate is a duplicate even if an earlier assertion has matched a copy.
+func (s *Search) readHistory(p int32) error {
+	mu, onlyUnmatched := &s.topic.Tracker.mu, s.expectation.Kind == NoMore
+	mu.Lock()
+	matched, from := s.state.matched(p), int64(0)
+	if onlyUnmatched {
+		from, _ = matched.firstUnmatched(Span{matched.checked[s.topic.ReadCommitted], math.MaxInt64})
+	}
+	s.next[p] = matched.from
+	mu.Unlock()
+	return s.topic.Source.ScanHistory(s.topic.Name, p, from, s.topic.presenting(func(r *Record) bool {
+		mu.Lock()
+		isSkipped := onlyUnmatched && matched.has(r.Offset)
+		mu.Unlock()
+		switch {
+		case isSkipped:
+		case s.topic.counts(r):
+			return s.add(r)
+		case s.eval.withheld == nil && s.withholds(r):
+			s.eval.withheld = r
+		}
+		return true
+	}))
+}
+
+// add passes a record to the evaluation, and reports whether the read must continue.
+func (s *Search) add(r *Record) bool {
+	if s.invalid = s.makeRoomFor(r); s.invalid != nil {
+		return false
+	}
+	if s.ignores == nil || !s.ignores(r) {
+		s.eval.add(r)
+	}
+	return !s.eval.complete()
 }
 
 // Diff explains why the last Step failed.
 func (s *Search) Diff() string {
-	if err := cmp.Or(s.invalid, s.err); err != nil {
+	switch err := cmp.Or(s.invalid, s.err); {
+	case err != nil:
 		return "    " + err.Error()
+	case s.CannotCheck():
+		return "    cannot check: " + cmp.Or(s.eval.unchecked, s.whyWithheld())
+	case s.expectation.ProvesAbsence():
+		return s.eval.diff()
 	}
-	return s.eval.diff() + textfmt.Lines(append(s.topic.notCounted(s.expectation), s.topic.Uncommitted()...))
+	return s.eval.diff() + textfmt.Lines(append(s.topic.notCounted(s.expectation), s.expectation.partitionFieldHint()...))
 }
 
 // EarlyDiff is Diff for a wait that ends because the search is Final. It says why, and calls no record

@@ -33,6 +33,10 @@ func (s *growingTopic) Scan(_ string, partition int32, from int64, yield func(*R
 	return nil
 }
 
+func (s *growingTopic) ScanHistory(topic string, p int32, from int64, yield func(*Record) bool) error {
+	return s.Scan(topic, p, from, yield)
+}
+
 func (*growingTopic) Deleted(string, map[int32]int64, bool) (map[int32][]Span, error) {
 	return nil, nil
 }

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sort"
 	"sync"
-
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Tracker remembers which records assertions have matched. The zero value is ready for use.
@@ -21,10 +19,6 @@ type topicState struct {
 	version    int      // changes whenever records are marked or truncated
 	partitions map[int32]*offsetSet
 	standing   []standing
-
-	aborted      int // matched records of aborted transactions
-	firstAborted *Record
-	warned       bool // about uncommitted matches
 }
 
 // standing is an AtLeastOnce or AtMostOnce that passed. It also covers records that arrive later.
@@ -48,14 +42,15 @@ func (s standing) hasNewRecords(now Extent) bool {
 	return false
 }
 
-// offsetSet holds all offsets below from, and those in more.
+// offsetSet holds the offsets below from that are not skipped, and those in more.
 type offsetSet struct {
 	from int64
 	more map[int64]bool
 	// skipped lists the offsets that skipTo has passed. They are matched only if they are in more.
 	skipped []Span
 
-	deletions map[bool]deletionCheck // by Topic.ReadCommitted
+	// checked is, by Topic.ReadCommitted, the offset below which RequireNoMore has accepted everything.
+	checked map[bool]int64
 
 	truncations int // applied so far
 }
@@ -64,7 +59,7 @@ type offsetSet struct {
 func (s *offsetSet) truncate(end int64) {
 	s.truncations++
 	s.from = min(s.from, end)
-	clear(s.deletions)
+	clear(s.checked)
 	maps.DeleteFunc(s.more, func(offset int64, _ bool) bool { return offset >= end })
 	s.skipped = slices.DeleteFunc(s.skipped, func(gap Span) bool { return gap.From >= end })
 	if n := len(s.skipped); n > 0 {
@@ -72,7 +67,10 @@ func (s *offsetSet) truncate(end int64) {
 	}
 }
 
-func (s *offsetSet) has(offset int64) bool { return offset < s.from || s.more[offset] }
+func (s *offsetSet) has(offset int64) bool {
+	_, isUnmatched := s.firstUnmatched(Span{offset, offset + 1})
+	return !isUnmatched
+}
 
 func (s *offsetSet) add(offset int64) {
 	switch {
@@ -80,13 +78,13 @@ func (s *offsetSet) add(offset int64) {
 		for s.from++; s.more[s.from]; s.from++ {
 			delete(s.more, s.from)
 		}
-	case offset > s.from:
+	case !s.has(offset):
 		s.more[offset] = true
 	}
 }
 
-// skipTo moves from past a matched record that follows transaction markers or deleted offsets. No
-// record may lie between from and the offset.
+// skipTo moves from past a matched record that follows transaction markers or deleted offsets. The
+// log must have no record between from and the offset.
 func (s *offsetSet) skipTo(offset int64) {
 	if offset > s.from {
 		s.skipped = append(s.skipped, Span{s.from, offset})
@@ -117,7 +115,7 @@ func (s *offsetSet) firstUnmatched(span Span) (int64, bool) {
 
 func (s *topicState) matched(partition int32) *offsetSet {
 	if s.partitions[partition] == nil {
-		s.partitions[partition] = &offsetSet{more: map[int64]bool{}, deletions: map[bool]deletionCheck{}}
+		s.partitions[partition] = &offsetSet{more: map[int64]bool{}, checked: map[bool]int64{}}
 	}
 	return s.partitions[partition]
 }
@@ -126,11 +124,6 @@ func (s *topicState) mark(records []*Record) {
 	s.version++
 	for _, r := range records {
 		s.matched(r.Partition).add(r.Offset)
-		if r.Hidden == Aborted {
-			if s.aborted++; s.aborted == 1 {
-				s.firstAborted = r
-			}
-		}
 	}
 }
 
@@ -150,13 +143,4 @@ func (t *Tracker) state(name string, extent Extent) (s *topicState, version int)
 		}
 	}
 	return s, s.version
-}
-
-// Unwarned returns the topics with matches for which no message has mentioned uncommitted records.
-func (t *Tracker) Unwarned() []string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return slices.DeleteFunc(sorted.Keys(t.topics), func(name string) bool {
-		return t.topics[name].warned || t.topics[name].version == 0
-	})
 }

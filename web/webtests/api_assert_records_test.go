@@ -104,10 +104,10 @@ func testMatchesInTransactions(t *testing.T, b *broker) {
 	require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
 	b.passes("transactions/tx/wait/state?state=CompleteAbort", "")
 	b.fails("transactions/tx/wait/state?state=CompleteCommit", "", "CompleteAbort")
-	b.fails("topics/orders/wait/matches?isolation=read_committed", want, "read committed")
-	b.passes("topics/orders/check/no-more?isolation=read_committed", "")
-	b.fails("topics/orders/check/no-more", "", "aborted")
-	require.Contains(t, b.passes("topics/orders/wait/matches", want).Get("notes.0").Str, "aborted")
+	b.fails("topics/orders/wait/matches", want, "only the isolation read_uncommitted reads it")
+	b.passes("topics/orders/check/no-more", "")
+	b.fails("topics/orders/check/no-more?isolation=read_uncommitted", "", "aborted")
+	require.Equal(t, "aborted", b.passes("topics/orders/wait/matches?isolation=read_uncommitted", want).Get("records.0.uncommitted").Str)
 }
 
 func testInvalidAssertions(t *testing.T, b *broker) {

@@ -109,14 +109,14 @@ func testTransactions(t *testing.T, b *broker) {
 			require.NoError(t, producer.EndTransaction(t.Context(), value == "committed"))
 		}
 	}
-	require.Equal(t, `["aborted","open"]`, b.get("topics/orders/records", "records.#(uncommitted)#.value"))
-	require.Equal(t, `["committed"]`, b.get("topics/orders/records?isolation=read_committed&order=newest", "records.#.value"))
+	require.Equal(t, `["aborted","open"]`, b.get("topics/orders/records?isolation=read_uncommitted", "records.#(uncommitted)#.value"))
+	require.Equal(t, `["committed"]`, b.get("topics/orders/records?order=newest", "records.#.value"))
 	require.Contains(t, b.send(400, "DELETE", "topics/__transaction_state", ""), "internal")
 
 	b.consume("g", "reader", kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	b.post("clock/fast-forward", `{"duration":"6s"}`)
 	for ; b.get("diagnoses", "diagnoses.#") == "0"; time.Sleep(10 * time.Millisecond) {
-		require.Contains(t, b.get("topics/orders/records", "records.#.uncommitted"), "open", "the transaction has timed out")
+		require.Contains(t, b.get("topics/orders/records?isolation=read_uncommitted", "records.#.uncommitted"), "open", "the transaction has timed out")
 	}
 	require.Equal(t, `[["open-transaction","g","orders","reader"]]`, b.get("diagnoses", "diagnoses.#.[kind,group,topic,client_id]"))
 }

@@ -95,6 +95,7 @@ func (c *Cluster) partitionInfo(topic string, p fakekafka.PartitionInfo) *Partit
 // maxTimestamp starts from the newest record, which usually has the highest timestamp, and reads
 // only as many more as it takes to find a higher one.
 func maxTimestamp(t *fakekafka.TopicHandle, p fakekafka.PartitionInfo) (highest int64) {
+	t = t.ReadUncommitted()
 	for r, err := range t.ScanBackward(p.Partition, math.MaxInt64) {
 		if err == nil {
 			highest = max(r.Timestamp.UnixMilli(), 0)

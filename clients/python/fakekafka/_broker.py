@@ -85,8 +85,8 @@ class Broker:
         known = self._api.effects.instance_addresses
         return ",".join(addresses_in(given, known)) or self.bootstrap
 
-    def topic(self, name: str, *, read_committed: bool = False) -> Topic:
-        """Return a topic. With read_committed, it reads as such a consumer does."""
+    def topic(self, name: str, *, read_committed: bool = True) -> Topic:
+        """Return a topic. With read_committed=False, it reads the whole log."""
         return Topic(self._api, name, read_committed)
 
     def group(self, name: str) -> Group:

@@ -1,8 +1,7 @@
 """Produces to a topic and asserts on its records."""
 
-import sys
 from collections.abc import Mapping
-from typing import Any, Literal
+from typing import Literal
 
 from fakekafka import _values
 from fakekafka._aio import AsyncTopic
@@ -28,7 +27,7 @@ class Topic:
         self.name = name
         self._api = api
         self._path = "topics/" + _values.segment(name)
-        self._isolation = "read_committed" if read_committed else None
+        self._isolation = "read_committed" if read_committed else "read_uncommitted"
 
     def __repr__(self) -> str:
         return f"Topic({self.name!r})"
@@ -111,9 +110,12 @@ class Topic:
         self._match("check", _expectation(expect, expected), None)
 
     def assert_no_more(self) -> None:
-        """Fail if the topic has a record that nothing has matched."""
+        """Fail if the topic has a record that nothing has matched.
+
+        It waits for an open transaction that has such a record.
+        """
         path = self._path + "/check/no-more"
-        _print_notes(self._api.call("GET", path, isolation=self._isolation))
+        self._api.call("GET", path, isolation=self._isolation)
 
     def _wait(self, body: object, timeout: Seconds | None) -> list[Record]:
         return self._match("wait", body, _values.wait_limit(timeout))
@@ -123,13 +125,7 @@ class Topic:
         result = self._api.call(
             "POST", path, body, isolation=self._isolation, timeout=timeout
         )
-        _print_notes(result)
         return [parse_record(record) for record in result.get("records", ())]
-
-
-def _print_notes(result: Any) -> None:
-    for note in result.get("notes", ()):
-        print(note, file=sys.stderr)
 
 
 def _expectation(expect: str, expected: tuple[Match | Data | None, ...]) -> object:

@@ -61,9 +61,8 @@ def test_records(kafka: Broker) -> None:
 
 def test_aborted_records(kafka: Broker) -> None:
     write_aborted(kafka)
-    kafka.topic("orders").assert_records("aborted")
-    with fails("did you mean read_committed?"):
-        kafka.topic("orders").assert_records("other")
+    with fails("only the isolation read_uncommitted reads it"):
+        kafka.topic("orders").assert_records("aborted")
 
 
 def test_the_users_text_is_unchanged(kafka: Broker) -> None:

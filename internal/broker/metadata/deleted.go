@@ -2,13 +2,14 @@ package metadata
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// This file finds the offsets whose records have been deleted, for the assertions on records. A log
+// This file finds the offsets whose records have been deleted without a copy (see removed.go). A log
 // does not know what a deleted offset held, so the partition remembers those that held nothing for a
 // consumer.
 
@@ -28,6 +29,7 @@ func (p *Partition) noteMarkers(from int64) {
 		return
 	}
 	for _, t := range p.log.AbortedTransactions(from, p.log.End()) {
+		p.removed.noteAborted(t)
 		for b := range p.log.Batches(t.FirstOffset) {
 			if b.BaseOffset() >= t.LastOffset {
 				break
@@ -85,29 +87,39 @@ func (l Locked) WithoutMarkers(s ledger.Span, readCommitted bool) []ledger.Span 
 }
 
 // DeletedRecords returns, in order, the offsets of the records that have been deleted or compacted
-// away. It examines the log only from an offset on. With readCommitted it omits aborted records.
-func (p *Partition) DeletedRecords(from int64, readCommitted bool) (deleted []ledger.Span) {
+// away, and of which the partition has no copy. It examines the log only from an offset on. With
+// readCommitted it omits aborted records.
+func (p *Partition) DeletedRecords(from int64, readCommitted bool) []ledger.Span {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	from = max(from, p.removed.from)
+	return p.unknownOffsets(from, p.undeliveredIn(ledger.Span{From: from, To: p.log.End()}, readCommitted))
+}
+
+// unknownOffsets returns, in order, the offsets from one on that are neither in the log, nor among the
+// copies, nor in known. The caller holds p.mu.
+func (p *Partition) unknownOffsets(from int64, known []ledger.Span) (unknown []ledger.Span) {
 	start, end := max(from, p.log.LogStart()), p.log.End()
-	var known []ledger.Span // the offsets that are not in the result
 	switch {
 	case p.mayHaveGaps && start < end:
 		inLog := ledger.Span{From: start, To: end}
-		known = slices.AppendSeq(p.markersIn(inLog), ledger.RecordsIn(p.log, inLog, false))
+		known = slices.AppendSeq(append(known, p.markersIn(inLog)...), ledger.RecordsIn(p.log, inLog, false))
 	case start == from:
 		return nil
 	default:
 		end = start
 	}
-	known = append(known, p.undeliveredIn(ledger.Span{From: from, To: end}, readCommitted)...)
+	for _, r := range p.removed.since(from) {
+		known = append(known, ledger.Span{From: r.Offset, To: r.Offset + 1})
+	}
+	known = append(known, ledger.Span{From: end, To: math.MaxInt64})
 	sortSpans(known)
 	next := from
-	for _, s := range append(known, ledger.Span{From: end, To: end}) {
+	for _, s := range known {
 		if s.From > next {
-			deleted = append(deleted, ledger.Span{From: next, To: s.From})
+			unknown = append(unknown, ledger.Span{From: next, To: s.From})
 		}
 		next = max(next, s.To)
 	}
-	return deleted
+	return unknown
 }

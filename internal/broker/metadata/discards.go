@@ -38,6 +38,7 @@ func (p *Partition) noteDeleted(oldStart int64, by string) {
 func (p *Partition) UpdateStart(by string, fn func(*partitionlog.Log) wire.Code) wire.Code {
 	return p.Update(func(l *partitionlog.Log) wire.Code {
 		defer p.noteDeleted(l.LogStart(), by)
+		defer p.beginRemoval()()
 		return fn(l)
 	})
 }

@@ -107,9 +107,10 @@ func (p *Partition) expiresWithin(age time.Duration) bool {
 func (p *Partition) applyRetention(now time.Time) partitionlog.Removed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	start := p.log.LogStart()
+	start, keepCopies := p.log.LogStart(), p.beginRemoval()
 	removed := p.log.ApplyRetention(now.UnixMilli())
 	if removed.Segments > 0 {
+		keepCopies()
 		p.noteDeleted(start, retentionText(p.log.Config()))
 		p.changed()
 	}
@@ -176,9 +177,11 @@ func (p *Partition) compact(now time.Time, room int64) (partitionlog.CompactResu
 	defer p.store.Codecs.Put(scratch)
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	keepCopies := p.beginRemoval()
 	res, err := p.log.CompactWithin(now.UnixMilli(), scratch, room)
 	if res.RecordsRemoved > 0 {
 		p.mayHaveGaps = true
+		keepCopies()
 		segments := p.log.Segments() // the cleaner skips the last one
 		cleaned := ledger.Span{From: p.log.LogStart(), To: segments[len(segments)-1].Info().Base}
 		p.noteDiscard(journal.Discard{Kind: journal.RecordsCompacted, Offsets: cleaned, Count: res.RecordsRemoved})

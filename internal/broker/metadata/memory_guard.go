@@ -80,6 +80,11 @@ func (st *Store) DropExpired() {
 		}
 	})
 	st.cleanLogs(now)
+	st.EachPartition(func(p *Partition) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.forgetRemoved(0)
+	})
 }
 
 // ReleaseRecords empties the logs of a closed cluster, so that its successor has their memory.
@@ -89,6 +94,7 @@ func (st *Store) ReleaseRecords() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		*p.log = *partitionlog.New(p.log.Config(), now, &p.random)
+		p.forgetRemoved(0)
 	})
 }
 

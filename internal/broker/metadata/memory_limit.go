@@ -21,6 +21,7 @@ type memoryLimit struct {
 	checking atomic.Bool
 
 	coordinatorBytes atomic.Int64 // all bytes that the coordinators have appended
+	removedBytes     atomic.Int64 // of the copies of removed records
 }
 
 // coordinatorCompactionBytes is how much the coordinators append between two compactions of their

@@ -93,6 +93,8 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 	}
 	p.Deliveries.Truncate(end)
 	p.forgetUndelivered(end)
+	p.forgetRemoved(end)
+	p.removed.from = min(p.removed.from, end)
 	if !s.uncleanlyElected {
 		p.rewriteMarkers(now, reopened)
 		p.noteMarkers(end)

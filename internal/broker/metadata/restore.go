@@ -100,6 +100,7 @@ func (st *Store) restorePartitions(t *Topic, stored datadir.Topic) {
 		s.Epoch = max(was.Epoch, st.attach(p)) + 1 // lets clients detect records lost in a power failure
 		p.setState(&s)
 		p.Deliveries.Restore(p.log.End())
+		p.removed.from = p.log.End()
 		p.mayHaveGaps = t.Configs.CleanupPolicyCompact
 		if t.Internal { // otherwise many short runs would never trigger a compaction
 			st.boundCoordinatorLogs(int(p.log.Size()))

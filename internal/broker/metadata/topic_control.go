@@ -169,15 +169,20 @@ func hiddenRecords(l *partitionlog.Log, from int64) func(partitionlog.Record) st
 		switch {
 		case r.Offset < stable:
 			return ""
+		case isInOpen(r, open):
+			return InOpenTransaction
 		case r.Offset >= high:
 			return "not confirmed by enough replicas"
-		case r.Transactional && slices.ContainsFunc(open, func(t partitionlog.OpenTransaction) bool {
-			return t.ProducerID == r.ProducerID && t.FirstOffset <= r.Offset
-		}):
-			return InOpenTransaction
 		}
 		return "behind an open transaction"
 	}
+}
+
+// isInOpen reports whether a record belongs to one of the open transactions.
+func isInOpen(r partitionlog.Record, open []partitionlog.OpenTransaction) bool {
+	return r.Transactional && slices.ContainsFunc(open, func(t partitionlog.OpenTransaction) bool {
+		return t.ProducerID == r.ProducerID && t.FirstOffset <= r.Offset
+	})
 }
 
 // DeleteRecordsTo moves a partition's log start to an offset, as a DeleteRecords request does. -1
@@ -212,7 +217,8 @@ func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
 }
 
 // EmptyTopic deletes all records that consumers can read, and frees their segments. Unlike a
-// DeleteRecords request, it also accepts a compacted topic.
+// DeleteRecords request, it also accepts a compacted topic, and assertions no longer count those
+// records.
 func (st *Store) EmptyTopic(name string) error {
 	return st.onTopics(func(*Snapshot) error {
 		t, err := st.findTopic(name)
@@ -232,6 +238,10 @@ func (st *Store) EmptyTopic(name string) error {
 				return wire.Code(code)
 			})
 			p.applyRetention(now)
+			p.mu.Lock()
+			p.forgetRemoved(0)
+			p.removed.from = p.log.LogStart()
+			p.mu.Unlock()
 		}
 		return nil
 	})

@@ -69,7 +69,7 @@ export class Browser {
 
   /** The parameters that select records wherever a read starts. */
   get selection() {
-    return path`truncate=${previewBytes}&decoded=readable&search=${this.search.value}&partition=${this.partition.value}`;
+    return path`isolation=read_uncommitted&truncate=${previewBytes}&decoded=readable&search=${this.search.value}&partition=${this.partition.value}`;
   }
 
   /** The parameter that says where the first page starts. A time includes all of its second. */

@@ -31,7 +31,7 @@ function seedLine(r, { subjects }) {
 async function readWhole(topic, { partition, offset }) {
   /** @type {[RecordPage, Topic]} */
   const [{ records: [record] }, details] = await Promise.all([
-    get(path`topics/${topic}/records?partition=${partition}&offset=${offset}&limit=1&decoded=readable`), get(path`topics/${topic}`),
+    get(path`topics/${topic}/records?partition=${partition}&offset=${offset}&limit=1&decoded=readable&isolation=read_uncommitted`), get(path`topics/${topic}`),
   ]);
   if (record?.offset !== offset) throw new Error("The record has been deleted.");
   return { record, copyLine: () => copy("the record as a JSON line", seedLine(record, details)) };

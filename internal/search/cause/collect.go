@@ -72,7 +72,7 @@ func (w *Watcher) recordsOf(k *fakekafka.Cluster, name string) []fakekafka.LogRe
 		return records
 	}
 	for p := int32(0); ; p++ {
-		for logged, err := range k.Topic(name).Scan(p, 0) {
+		for logged, err := range k.Topic(name).ReadUncommitted().Scan(p, 0) {
 			if err != nil || len(records) > maxRecords { // an error means that there is no such partition
 				return records
 			}

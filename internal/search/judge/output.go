@@ -45,7 +45,7 @@ func (r *Run) readOutput(all bool) output {
 		if !promised && (!all || len(r.promises) == 0 || topic.Internal || name == schemas.Topic) {
 			continue
 		}
-		out.records[name] = promise.Decoded(registry, k.Topic(name).ReadCommitted().Records())
+		out.records[name] = promise.Decoded(registry, k.Topic(name).Records())
 		if slices.ContainsFunc(r.promises, func(p Promise) bool { return slices.Contains(p.deadLetters(), name) }) {
 			for i, letter := range out.records[name] {
 				out.payloads[place{name, i}] = promise.DecodePayloads(registry, letter)

@@ -42,7 +42,7 @@ func NewObserver(t testing.TB, k *fakekafka.Cluster, group string, c verdict.Con
 
 // View returns a topic as a consumer with read_committed sees it.
 func View(k *fakekafka.Cluster, topic string) match.Topic {
-	return core.Of(k).View(k.Topic(topic).ReadCommitted())
+	return core.Of(k).View(k.Topic(topic))
 }
 
 func (o *Observer) readNew(topic string) []*match.Record {

@@ -15,9 +15,9 @@ import (
 func (s *server) topicView(r *http.Request, q *query) *fakekafka.TopicHandle {
 	t := s.k.Topic(r.PathValue("topic"))
 	if q.readCommitted() {
-		return t.ReadCommitted()
+		return t
 	}
-	return t
+	return t.ReadUncommitted()
 }
 
 func (s *server) waitMatches(r *http.Request) (any, error) {
@@ -37,11 +37,7 @@ func (s *server) waitMatches(r *http.Request) (any, error) {
 		}
 	})
 	registry := format.decoder(s.core.Registry())
-	records := lazily(matched, func(r *match.Record) object {
-		record := browse.Decode(r, registry)
-		record.Uncommitted = "" // a note reports it
-		return format.convert(record)
-	})
+	records := lazily(matched, func(r *match.Record) object { return format.convert(browse.Decode(r, registry)) })
 	return object{"records": records, "notes": notes}, err
 }
 

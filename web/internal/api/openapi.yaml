@@ -1290,7 +1290,7 @@ components:
       schema: {type: string}
     Cursor: {name: cursor, in: query, description: "The `next` or `resume` of the previous page. It overrides `partition`, `offset` and `time`. Repeat the other parameters.", schema: {type: string}}
     Search: {name: search, in: query, description: "Text in the key, the value, their decoded forms or a header, in any case. It also matches text that JSON has escaped.", schema: {type: string}}
-    Isolation: {name: isolation, in: query, schema: {type: string, enum: [read_uncommitted, read_committed], default: read_uncommitted}}
+    Isolation: {name: isolation, in: query, schema: {type: string, enum: [read_committed, read_uncommitted], default: read_committed}}
     Truncate: {name: truncate, in: query, description: Shortens keys and values to this many bytes., schema: {type: integer, minimum: 1}}
     Decoded: {name: decoded, in: query, description: "With `text`, decoded JSON is in a string, to which `truncate` applies. `readable` is like `text`, but shows and searches dates, times and decimals in their usual notation.", schema: {type: string, enum: [json, text, readable], default: json}}
     Timeout:
@@ -1597,7 +1597,7 @@ components:
         key: {type: string}
         value: {type: string, nullable: true}
         value_base64: {type: string, format: byte, nullable: true}
-    Notes: {type: array, items: {type: string}, description: "Warnings that a Go test would log, such as that an aborted record has matched."}
+    Notes: {type: array, items: {type: string}, description: "Warnings that a Go test would log. They never change the result."}
     Subject:
       type: object
       required: [name, type, compatibility, versions]

@@ -139,7 +139,7 @@ var passive = map[string]string{
 	"RequestQuery":   "Count List",
 	"ScriptedMember": "Epoch Err ID Owned",
 	"TopicHandle": `Decode Describe Dump EndOffset Followers ISR Leader LoadFormat LogStart Name OffsetAt Partitions
-		ReadCommitted Records Replica Scan ScanBackward`,
+		ReadCommitted ReadUncommitted Records Replica Scan ScanBackward`,
 	"TransactionHandle": "Coordinator State",
 }
 

@@ -54,7 +54,7 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 }
 
 func (q *query) readCommitted() bool {
-	return q.choice("isolation", "read_uncommitted", "read_committed") == "read_committed"
+	return q.choice("isolation", "read_committed", "read_uncommitted") == "read_committed"
 }
 
 func (q *query) recordFormat() recordFormat {

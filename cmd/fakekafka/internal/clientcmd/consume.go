@@ -239,7 +239,7 @@ func (r *reading) findTopic(ctx context.Context) error {
 		r.start = nil // all its records are new
 	}
 	for {
-		err := r.client.call(ctx, http.MethodGet, topicPath(r.topic)+"/wait/records?truncate=1&timeout="+waitTimeout.String(), nil, new(struct{}))
+		err := r.client.call(ctx, http.MethodGet, topicPath(r.topic)+"/wait/records?isolation=read_uncommitted&truncate=1&timeout="+waitTimeout.String(), nil, new(struct{}))
 		if statusOf(err) != http.StatusConflict {
 			return err
 		}
@@ -260,8 +260,8 @@ func (r *reading) printPage(ctx context.Context, endpoint string, q url.Values) 
 	if r.partition != nil {
 		q.Set("partition", strconv.Itoa(int(*r.partition)))
 	}
-	if r.committed {
-		q.Set("isolation", "read_committed")
+	if !r.committed {
+		q.Set("isolation", "read_uncommitted")
 	}
 	q.Set("search", r.search)
 	q.Set("decoded", "text")

@@ -68,7 +68,7 @@ func (t *topicLoad) resume(topic *fakekafka.TopicHandle, info fakekafka.TopicInf
 	}
 	stored, records := map[entry]int{}, int64(0)
 	for partition := range int32(len(info.Partitions)) {
-		for r, err := range topic.Scan(partition, 0) {
+		for r, err := range topic.ReadUncommitted().Scan(partition, 0) {
 			if err != nil {
 				return fmt.Errorf("-load: %w", err)
 			}
