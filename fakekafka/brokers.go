@@ -98,7 +98,7 @@ func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 // Isolate simulates a network partition between the broker and the given client IDs, or all
 // clients if there are none. Connections stay open, but requests have no effect and get no
 // response. Other brokers and clients are unaffected. A client need not be connected yet; if it
-// never connects, the end of the isolation logs a warning. If one of the clients is isolated
+// never sends a request, the test fails at its end. If one of the clients is isolated
 // already, Isolate returns an error and isolates none of the others.
 //
 // In a scope, each client must be one of its processes or have an ID from [Cluster.Name]. Without

@@ -183,6 +183,9 @@ func TestIsolateAcceptsRepeatedClient(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		k.Broker(1).Isolate("a", "b", "a")
 		require.Equal(t, 2, eventsWith(k, "isolation of broker 1"))
+		k.Broker(1).Heal()
+		dialRaw(t, k, "a").Do(metadataRequest())
+		dialRaw(t, k, "b").Do(metadataRequest())
 	})
 }
 

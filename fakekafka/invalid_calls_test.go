@@ -202,10 +202,9 @@ func TestIsolationOfUnknownClientIsLogged(t *testing.T) {
 	require.NoError(t, k.Broker(1).Heal())
 	_, err := late.TryReceive(req)
 	require.NoError(t, err)
-	require.Empty(t, rec.End())
-	logs := strings.Join(rec.Logs(), "\n")
-	require.Equal(t, 1, strings.Count(logs, "did nothing"), logs)
-	require.Contains(t, logs, "the isolation of broker 1 from client nobody did nothing: no client of this client.id ever sent a request; requests came from")
+	problems := rec.End()
+	require.Equal(t, 1, strings.Count(problems, "did nothing"), problems)
+	require.Contains(t, problems, "the isolation of broker 1 from client nobody did nothing: no client of this client.id ever sent a request; requests came from")
 }
 
 // Moving a leader or coordinator to its current broker changes nothing.

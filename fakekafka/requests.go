@@ -190,15 +190,15 @@ func (q *RequestQuery) List() []RequestEntry {
 	return list
 }
 
-// DropConnections closes all connections with this client ID and returns how many were open. It logs a
-// warning if no such client has ever sent a request. In a scope, it closes only the connections
+// DropConnections closes all connections with this client ID and returns how many were open. The test
+// fails at its end if no such client has sent a request. In a scope, it closes only the connections
 // that have used the scope's names or belong to its processes, and the name may be short or full.
 func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client, k.core.Prefix)
 	k.settle()
 	if n == 0 {
 		call := fmt.Sprintf(k.pick("DropConnections(%q)", "dropping the connections of %q"), client)
-		k.embedded().Journal.WarnIfUnknownClient(k.core.Prefix, call, client)
+		k.embedded().Faults.NoteIfUnknown(k.core.Prefix, call, client)
 	}
 	return n
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // forEachNameOfAClient runs a test with both forms of the name of each kind of client. dial connects
@@ -97,7 +98,8 @@ func TestScopeDoesNotWarnAboutEitherName(t *testing.T) {
 	t.Parallel()
 	var log strings.Builder
 	shared := fk.Start(t, fk.Logger(slog.New(slog.NewTextHandler(&log, nil))))
-	s := shared.Scope(t)
+	tb := faketb.New(t)
+	s := shared.Scope(tb)
 	dialBroker(t, s, "default", s.Go("job", runUntilStopped).Process().Bootstrap()).Do(&kmsg.ApiVersionsRequest{})
 	require.Equal(t, 1, s.DropConnections("job"))
 	for _, name := range []string{"job", s.Name("job")} {
@@ -106,6 +108,7 @@ func TestScopeDoesNotWarnAboutEitherName(t *testing.T) {
 		s.Broker(1).Heal()
 	}
 	s.DropConnections("absent")
+	require.Regexp(t, `^[^\n]*"absent"\) did nothing.*correct the name, or remove the call\s*$`, tb.End())
 	shared.Close() // flushes the log
 	require.Equal(t, 1, strings.Count(log.String(), "did nothing"), log.String())
 	require.Contains(t, log.String(), "absent")

@@ -60,6 +60,7 @@ type Injector struct {
 	scoped atomic.Bool // the cluster has had a scope
 
 	affected affected
+	unknown  unknownClients
 }
 
 // New returns an injector without rules or pauses.

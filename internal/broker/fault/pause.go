@@ -212,7 +212,7 @@ func (in *Injector) endPauses(scope string, match func(*pause) bool) bool {
 	})
 	in.Scripts.AwaitIdle(scope) // their new requests must not race with those that the gates release
 	for _, p := range removed {
-		in.warnIfUnused(p)
+		in.noteIfUnused(p)
 		p.gate.Open()
 		in.Scripts.AwaitIdle(scope)
 	}
@@ -230,13 +230,13 @@ func (in *Injector) noteReconnects(ended []*pause) {
 	}
 }
 
-// warnIfUnused warns about the isolation of a client that never sent a request. Its name may be
+// noteIfUnused records the isolation of a client that never sent a request. Its name may be
 // misspelled.
-func (in *Injector) warnIfUnused(p *pause) {
+func (in *Injector) noteIfUnused(p *pause) {
 	if !p.isolation || p.client == "" || p.gate.Total() > 0 {
 		return
 	}
-	in.Journal.WarnIfUnknownClient(p.scope, "the "+p.gate.Name, p.client)
+	in.NoteIfUnknown(p.scope, "the "+p.gate.Name, p.client)
 }
 
 // Isolate cuts clients off from a broker, like a network that loses every packet: their requests

@@ -15,10 +15,11 @@ import (
 
 // This file describes what rules have done, for messages.
 
-// Unmatched describes the rules outside any scope that never acted on a request.
-func (in *Injector) Unmatched() []string { return in.UnmatchedIn(nil) }
+// Unmatched describes the rules and controls outside any scope that never acted. It is called once, at the
+// end of the test.
+func (in *Injector) Unmatched() []string { return append(in.UnmatchedIn(nil), in.takeUnknown("")...) }
 
-// UnmatchedIn is Unmatched for the rules of a scope, which may be nil.
+// UnmatchedIn describes the rules of a scope, which may be nil, that never acted on a request.
 func (in *Injector) UnmatchedIn(scope *Scope) []string {
 	in.rules.mu.Lock()
 	names := in.rules.idle

@@ -50,7 +50,7 @@ func (in *Injector) NoteScope(r *transport.Request) {
 	})
 }
 
-// EndScope removes a scope's rules and describes those that never acted.
+// EndScope removes a scope's rules and describes its rules and controls that never acted.
 func (in *Injector) EndScope(s *Scope) (unused []string) {
 	for _, r := range in.rules.all() {
 		if r.Scope == s {
@@ -58,9 +58,9 @@ func (in *Injector) EndScope(s *Scope) (unused []string) {
 		}
 	}
 	in.rules.mu.Lock()
-	defer in.rules.mu.Unlock()
 	unused, s.idle = s.idle, nil
-	return unused
+	in.rules.mu.Unlock()
+	return append(unused, in.takeUnknown(s.Prefix)...)
 }
 
 // isFrom reports whether the rule selects a client. In a scope, it may have either form of the name.

@@ -222,15 +222,6 @@ func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 	return count + len(recent), recent
 }
 
-// WarnIfUnknownClient logs that a scope's operation on a client had no effect, if that client has
-// never sent a request.
-func (j *Journal) WarnIfUnknownClient(scope, what, client string) {
-	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client, VisibleTo: scope}); n > 0 {
-		return
-	}
-	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders(scope)))
-}
-
 // ClientsOf names some of the clients that sent the requests, for messages.
 func ClientsOf(requests []RequestEntry) string {
 	clients := FewOf(requests, func(e *RequestEntry) string { return fmt.Sprintf("%q", e.Client) })

@@ -1,0 +1,62 @@
+package fault
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+)
+
+// A control that names a client which never sends a request has caused no fault. Like a rule that never
+// acts, it fails its test.
+
+// maxUnknownClients limits the memory of a cluster without a test.
+const maxUnknownClients = 100
+
+// unknownClient is a control whose client had sent no request when the control ended.
+type unknownClient struct{ scope, control, client string }
+
+type unknownClients struct {
+	mu   sync.Mutex
+	list []unknownClient
+}
+
+// NoteIfUnknown records and logs a control of a scope that has had no effect, if its client has never sent
+// a request.
+func (in *Injector) NoteIfUnknown(scope, control, client string) {
+	u := unknownClient{scope, control, client}
+	if in.isKnown(u) {
+		return
+	}
+	in.Log.Warn(in.describeUnknown(u))
+	in.unknown.mu.Lock()
+	defer in.unknown.mu.Unlock()
+	if len(in.unknown.list) < maxUnknownClients && !slices.Contains(in.unknown.list, u) {
+		in.unknown.list = append(in.unknown.list, u)
+	}
+}
+
+// takeUnknown removes a scope's entries. It describes those whose client has still sent no request, because
+// the name of any other is right.
+func (in *Injector) takeUnknown(scope string) (texts []string) {
+	in.unknown.mu.Lock()
+	defer in.unknown.mu.Unlock()
+	in.unknown.list = slices.DeleteFunc(in.unknown.list, func(u unknownClient) bool {
+		if u.scope == scope && !in.isKnown(u) {
+			texts = append(texts, in.describeUnknown(u)+"; correct the name, or remove the call")
+		}
+		return u.scope == scope
+	})
+	return texts
+}
+
+func (in *Injector) isKnown(u unknownClient) bool {
+	n, _ := in.Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey, Client: u.client, VisibleTo: u.scope})
+	return n > 0
+}
+
+func (in *Injector) describeUnknown(u unknownClient) string {
+	return fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", u.control, in.Journal.Senders(u.scope))
+}
