@@ -60,8 +60,11 @@ var scriptSteps = []scriptStep{
 		delete(r.instances, in.name)
 		r.expire()
 	}},
-	{"crash and restart", ifSupervised, func(_ *scriptRun, in *scriptInstance) {
+	{"crash and restart", ifSupervised, func(r *scriptRun, in *scriptInstance) {
 		in.app.Crash()
+		if r.failsAtUnreleasedID() {
+			in.app.Process().Expire()
+		}
 		in.app.Restart()
 	}},
 	{"evict", always, (*scriptRun).evict},
@@ -255,16 +258,24 @@ func (r *scriptRun) fence(in *scriptInstance) {
 		return
 	}
 	r.poll("the fenced requests", func(fakekafka.GroupState) bool { return countAll(r.g, groups.EventFenced) >= fenced+in.size })
-	if r.supervised || !r.isNative() || !r.usesKIP848() {
+	if !r.failsAtUnreleasedID() {
 		r.restart(in)
 		return
 	}
 	// The fenced client does not leave, and its replacement would fail with UNRELEASED_INSTANCE_ID.
 	r.stop(in)
+	if r.supervised {
+		in.app.Process().Expire()
+		r.startAgain(in)
+		return
+	}
 	r.expire()
 	r.settle(in)
 	r.startPlain(in)
 }
+
+// failsAtUnreleasedID reports whether a member that has not left causes a fatal error in its successor.
+func (r *scriptRun) failsAtUnreleasedID() bool { return r.static && r.isNative() && r.usesKIP848() }
 
 // rejectCommit evicts a member whose commit is held.
 func (r *scriptRun) rejectCommit(in *scriptInstance) {

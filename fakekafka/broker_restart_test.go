@@ -98,7 +98,7 @@ func TestRestartAfterEndsWhatRestartedProcessesLeft(t *testing.T) {
 	}
 }
 
-// Kafka rejects the new member with UNRELEASED_INSTANCE_ID while the old one exists.
+// A join that came before the end of the restart would not count, so a fifth one would be rejected.
 func TestRestartAfterServesNoClientBeforeOldMembersAreGone(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
@@ -115,8 +115,13 @@ func TestRestartAfterServesNoClientBeforeOldMembersAreGone(t *testing.T) {
 			}
 			join := (&manualMember{protocol: "consumer", id: fmt.Sprint("m", i)}).heartbeat(nil).(*kmsg.ConsumerGroupHeartbeatRequest)
 			join.InstanceID = new("i")
-			resp := dialBroker(t, k, "client", app.Process().Bootstrap()).Do(join)
+			client := dialBroker(t, k, "client", app.Process().Bootstrap())
+			resp := client.Do(join)
 			require.NoError(t, <-done)
+			for range 4 * min(i, 1) {
+				require.EqualValues(t, fk.UnreleasedInstanceID, resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
+				resp = client.Do(join)
+			}
 			require.Zero(t, resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
 		}
 	}, fk.Topic("o", 1))

@@ -31,6 +31,8 @@ type relay struct {
 	commitDelay        time.Duration // before its first commit
 	extraMembers       int
 	static             bool
+	kip848             bool
+	failsAtUnreleased  bool // it leaves UNRELEASED_INSTANCE_ID to its supervisor, as Java does
 	autoCommits        bool // every 5 s
 	parks              bool // a rejected record goes to "dead", in an envelope
 	latest             bool // it starts at the latest offset
@@ -132,6 +134,7 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.skipsFinalCommit, kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) {}))
 	add(r.resendsWrites, kgo.DisableIdempotentWrite())
 	add(r.static, kgo.InstanceID(p.Name()))
+	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
 	add(r.stopsWhenLost, kgo.OnPartitionsLost(callback))
 	if r.stopsAtError { // from 1.22.5, franz-go's default retries outlast the outage
@@ -170,6 +173,9 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 		}
 		if ctx.Err() != nil || (r.stopsAtError && fetches.Err() != nil) {
 			return nil
+		}
+		if r.failsAtUnreleased && errors.Is(fetches.Err(), kerr.UnreleasedInstanceID) {
+			return fetches.Err()
 		}
 		records := fetches.Records()
 		for _, in := range records {

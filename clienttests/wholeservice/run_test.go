@@ -108,6 +108,8 @@ var runs = []run{
 			`3 risks:\n( +(Backlog: .*acks=1|Backlog: .*dead letters|Trickle: .*latest offset).*\n){3}--- PASS`}},
 	{name: "several members", relay: relay{extraMembers: 2, latest: true}},
 	{name: "static, and parks", relay: relay{static: true, parks: true}},
+	{name: "static under KIP-848, and fails at its error", relay: relay{static: true, kip848: true, failsAtUnreleased: true}},
+	{name: "static under KIP-848, and never leaves", relay: relay{static: true, kip848: true, neverLeaves: true}, only: "RollingRestart"},
 	{name: "static, with a start that outlasts its session", relay: relay{static: true, startup: 7 * time.Second, session: 6 * time.Second}, only: "RollingRestart"},
 	{name: "restarts while it is paused", only: "Zombie", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {

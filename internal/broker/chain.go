@@ -28,6 +28,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.Faults.Inject,
 		c.recoverPanic,
 		c.Processes.Track,
+		c.Processes.CountJoins,
 	}, c.Authorizer.Protect(c.withFastRestart(c.withinMemory(c.durable(c.dispatch)))))
 	return func(cn *transport.Conn, frame []byte) error {
 		if cn.SASL != nil && cn.SASL.Raw() {

@@ -8,51 +8,51 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
-func TestEvictionAtARestartNamesKafkasError(t *testing.T) {
+func TestRestartKeepsAStaticKIP848MemberForSomeJoins(t *testing.T) {
 	t.Parallel()
-	const skipped = "^the test skipped its session timeout"
+	const never = 10
+	restart := func(app *fakekafka.App) { app.Restart() }
 	for name, c := range map[string]struct {
-		instance *string
-		expire   bool
-		opts     []fakekafka.Option
-		cause    string
-		code     wire.Code
+		old, next  *string // the instance IDs
+		restart    func(*fakekafka.App)
+		opts       []fakekafka.Option
+		rejections int
 	}{
-		"static":       {instance: new("pod-0"), cause: skipped + " with a restart.*Kafka would reject.*UNRELEASED_INSTANCE_ID$"},
-		"dynamic":      {cause: skipped + "$"},
-		"Expire":       {instance: new("pod-0"), expire: true, cause: skipped + "$"},
-		"KafkaTimings": {instance: new("pod-0"), opts: []fakekafka.Option{fakekafka.KafkaTimings()}, cause: "^$", code: wire.UnreleasedInstanceID},
+		"static":         {old: new("pod-0"), next: new("pod-0"), restart: restart, rejections: 4},
+		"dynamic":        {restart: restart},
+		"another ID":     {old: new("pod-0"), next: new("pod-1"), restart: restart},
+		"no ID any more": {old: new("pod-0"), restart: restart},
+		"Expire":         {old: new("pod-0"), next: new("pod-0"), restart: func(app *fakekafka.App) { app.Process().Expire(); app.Restart() }},
+		"two restarts":   {old: new("pod-0"), next: new("pod-0"), restart: func(app *fakekafka.App) { app.Restart(); app.Restart() }},
+		"KafkaTimings":   {old: new("pod-0"), next: new("pod-0"), restart: restart, opts: []fakekafka.Option{fakekafka.KafkaTimings()}, rejections: never},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := fakekafka.Start(t, append(c.opts, fakekafka.Topic("t", 1))...)
 			g := k.Group("g")
 			g.ReloadCoordinator() // creates __consumer_offsets, as FindCoordinator would
 			app := k.Go("a", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
-			join := func(id string) wire.Code {
+			join := func(id string, instance *string) wire.Code {
 				req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-				req.Version, req.Group, req.MemberID, req.InstanceID, req.RebalanceTimeoutMillis = 1, "g", id, c.instance, 1000
+				req.Version, req.Group, req.MemberID, req.InstanceID, req.RebalanceTimeoutMillis = 1, "g", id, instance, 1000
 				req.SubscribedTopicNames, req.Topics = []string{"t"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
 				return wire.Code(rawclient.Dial(t, app.Process().Addrs()[0], id).Do(req).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
 			}
-			require.Zero(t, join("old"))
-			if app.Crash(); c.expire {
-				app.Process().Expire()
+			require.Zero(t, join("old", c.old))
+			app.Crash()
+			c.restart(app)
+			for range c.rejections {
+				require.Equal(t, wire.UnreleasedInstanceID, join("new", c.next))
 			}
-			app.Restart()
-			require.Equal(t, c.code, join("new"))
-			cause := ""
-			for _, e := range g.History() {
-				if e.Kind == groups.EventEvicted {
-					cause += e.Cause
-				}
+			if c.rejections == never {
+				return
 			}
-			require.Regexp(t, c.cause, cause)
-			require.Contains(t, g.Timeline(), cause)
+			require.Zero(t, join("new", c.next))
+			require.Len(t, g.State().Members, 1)
+			require.Contains(t, g.Timeline(), "the test skipped its session timeout")
 		})
 	}
 }

@@ -1,10 +1,7 @@
 package process
 
 import (
-	"slices"
-
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -34,25 +31,15 @@ func (reg *Registry) abortTransactions(of func(origin) bool) {
 // Evict removes the incarnation's members from the groups, or from all if none is given, and
 // returns how many it removed.
 func (l *Link) Evict(ids []string) int {
-	cause := func([]model.MemberState) string { return timeoutSkipped }
-	found := l.reg.membersOf(l.owns, ids, func(model.MemberState) bool { return false })
-	return evict(found, cause, l.reg.Controls.Evict)
+	found := l.reg.membersOf(l.owns, ids, func(string, model.MemberState) bool { return false })
+	return evict(found, l.reg.Controls.Evict)
 }
 
 const timeoutSkipped = "the test skipped its session timeout"
 
-// restartCause returns the cause of an eviction at a restart. For a static KIP-848 member, the
-// eviction spares the next incarnation an error that it would get from Kafka.
-func restartCause(members []model.MemberState) string {
-	blocksSuccessor := func(m model.MemberState) bool { return m.InstanceID != "" && m.Protocol == groupstate.Consumer }
-	if !slices.ContainsFunc(members, blocksSuccessor) {
-		return timeoutSkipped
-	}
-	return timeoutSkipped + " with a restart; until that timeout, Kafka would reject a restarted static member with UNRELEASED_INSTANCE_ID"
-}
-
-// membersOf returns the members of some incarnations by group, except those to keep.
-func (reg *Registry) membersOf(of func(origin) bool, ids []string, keep func(model.MemberState) bool) map[string][]model.MemberState {
+// membersOf returns the members of some incarnations by group, except those to keep. It calls keep with
+// Registry.mu held.
+func (reg *Registry) membersOf(of func(origin) bool, ids []string, keep func(group string, m model.MemberState) bool) map[string][]model.MemberState {
 	co := reg.Groups
 	found := map[string][]model.MemberState{}
 	reg.Loop.Inspect(func() {
@@ -69,7 +56,7 @@ func (reg *Registry) membersOf(of func(origin) bool, ids []string, keep func(mod
 			for _, m := range state.Members {
 				// The registry lacks a member whose first JoinGroup is still waiting.
 				key := memberKey{group, m.ID}
-				if (of(reg.members[key].origin) || of(originOf(co.OwnerOf(group, m.ID)))) && !keep(m) {
+				if (of(reg.members[key].origin) || of(originOf(co.OwnerOf(group, m.ID)))) && !keep(group, m) {
 					found[group] = append(found[group], m)
 				}
 			}
@@ -80,14 +67,14 @@ func (reg *Registry) membersOf(of func(origin) bool, ids []string, keep func(mod
 
 type evictFunc = func(group, cause string, members ...string) (int, error)
 
-// evict removes the members of each group in one step, so they share a cause.
-func evict(found map[string][]model.MemberState, cause func([]model.MemberState) string, remove evictFunc) (evicted int) {
+// evict removes the members of each group in one step.
+func evict(found map[string][]model.MemberState, remove evictFunc) (evicted int) {
 	for _, group := range sorted.Keys(found) {
 		var members []string
 		for _, m := range found[group] {
 			members = append(members, m.ID)
 		}
-		n, _ := remove(group, cause(found[group]), members...) // some may have left meanwhile
+		n, _ := remove(group, timeoutSkipped, members...) // some may have left meanwhile
 		evicted += n
 	}
 	return evicted

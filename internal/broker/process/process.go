@@ -50,6 +50,7 @@ type Registry struct {
 	mu           sync.Mutex
 	members      map[memberKey]member
 	transactions map[string]origin
+	unreleased   map[memberKey]*unreleased
 	latest       map[*transport.Owner]*Link // of each running application
 	bypasses     []Bypass
 }
@@ -65,7 +66,7 @@ type member struct {
 func NewRegistry(d Deps) *Registry {
 	reg := &Registry{
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
-		latest: map[*transport.Owner]*Link{},
+		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{},
 	}
 	d.Groups.AttachProcesses(reg)
 	return reg

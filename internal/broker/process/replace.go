@@ -1,6 +1,8 @@
 package process
 
 import (
+	"cmp"
+
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
@@ -28,7 +30,7 @@ func (o origin) isReplaced() bool {
 func (l *Link) owns(o origin) bool { return o.owner == l.owner }
 
 // Replaced removes the pause, transactions and members that would block the next incarnation. It is
-// called after CutOff.
+// called after CutOff. unreleased.go describes an exception.
 func (l *Link) Replaced() {
 	l.owner.Replaced.Store(true)
 	l.makeWay()
@@ -37,6 +39,7 @@ func (l *Link) Replaced() {
 func (l *Link) makeWay() {
 	l.Drain()                                          // a request in progress may still create a member
 	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
+	l.reg.release(l.owner.FullName, func(string) bool { return true })
 	l.reg.skipTimeouts(l.owns)
 }
 
@@ -49,9 +52,12 @@ func (reg *Registry) skipTimeouts(of func(origin) bool) {
 		return
 	}
 	reg.abortTransactions(of)
-	found := reg.membersOf(of, nil, func(m model.MemberState) bool {
+	found := reg.membersOf(of, nil, func(group string, m model.MemberState) bool {
 		// Under KIP-848 a static member can be taken over only after it has left.
-		return m.InstanceID != "" && (m.Protocol == groupstate.Classic || m.Epoch < 0)
+		if m.InstanceID != "" && m.Protocol != groupstate.Classic && m.Epoch >= 0 {
+			reg.keepUnreleased(group, m, cmp.Or(reg.members[memberKey{group, m.ID}].owner, reg.Groups.OwnerOf(group, m.ID)))
+		}
+		return m.InstanceID != ""
 	})
-	evict(found, restartCause, reg.Controls.EvictReplaced)
+	evict(found, reg.Controls.EvictReplaced)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
@@ -88,12 +89,22 @@ func (g groupFacts) rejectedJoins(w Wait) Cause {
 		switch {
 		case r.Code == wire.InvalidSessionTimeout:
 			text += "; " + g.sessionLimits(r.ClientID)
+		case r.Code == wire.UnreleasedInstanceID && g.Broker.Processes.HasUnreleased(g.id):
+			text += g.unreleasedAdvice()
 		case r.Code == wire.InconsistentGroupProtocol && g.state.Protocol == groupstate.Classic && g.state.Assignor != "":
 			text += fmt.Sprintf("; the members use %q", display.Bounded(g.state.Assignor))
 		}
 		hints = append(hints, display.OneLine(text))
 	}
 	return Certain.Of("clients", hints...)
+}
+
+// unreleasedAdvice returns a clause about the joins that a restarted static KIP-848 member loses.
+func (g Group) unreleasedAdvice() string {
+	return fmt.Sprintf("; as on Kafka, a restart does not end that member's session, so the service must retry (%d joins are rejected) or be restarted again%s",
+		process.RejectedJoins, g.Broker.Audience.Pick(
+			", as with RestartOnError(); to skip the error, call Process().Expire() before the restart",
+			"; to skip the error, evict the member before the restart"))
 }
 
 func (g Group) sessionLimits(client string) string {
