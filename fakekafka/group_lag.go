@@ -63,9 +63,11 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 // AwaitLag waits until [Group.Lag] is at most n; 0 means that the group is caught up. It keeps
 // waiting while
 //   - the group has neither members nor committed offsets,
-//   - a supervised process is starting and may join the group, or
+//   - a supervised process is starting and may join the group,
 //   - a supervised process that is neither paused nor held has a transaction open that withholds
-//     records from the group.
+//     records from the group, or
+//   - a consumer asks for a topic that the test has not created and that has no records, while a topic
+//     with a similar name has records of the test that no client has fetched or subscribed to.
 //
 // If the group has members, a new process has 1 s from its start to join, and at most half of the
 // time that the wait has left. In a bubble, it must join before it blocks. For a slower start, call

@@ -11,7 +11,7 @@ import (
 )
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
-func (k *Cluster) Idle(ctx context.Context) error { return k.idle(ctx, busyOrInStep) }
+func (k *Cluster) Idle(ctx context.Context) error { return k.idle(ctx, busyOrUnread) }
 
 // busyFunc describes the groups and processes that are not idle.
 type busyFunc func(c *progress.Checker, explain bool) []string
@@ -47,7 +47,6 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 // scopeIdle is Idle for a scope, which must not wait for the requests of other tests. The second
 // round covers records written with acks=0 just before the last commit.
 func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
-	defer k.logGroupsOutsideScope()
 	c := k.progress()
 	for range 2 {
 		err := k.untilNothing(ctx, "stable groups and a lag of 0", func(explain bool) []string { return findBusy(c, explain) })
@@ -78,6 +77,14 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 	return append(busy, c.UnfinishedSteps()...)
 }
 
+// busyOrUnread looks for unread input last, because a busy service may be about to fetch it.
+func busyOrUnread(c *progress.Checker, explain bool) []string {
+	if busy := busyOrInStep(c, explain); len(busy) > 0 {
+		return busy
+	}
+	return c.UnreadInput()
+}
+
 // AwaitIdle waits until the cluster is idle:
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
@@ -86,6 +93,9 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 //     paused nor held.
 //   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps
 //     delay the wait for at most half of [WaitLimit], plus the time that a search holds them.
+//   - If there is input, every running process has connected to its own address and logged in. Input
+//     means records that the test has written through a [TopicHandle] and no client has fetched.
+//   - No consumer asks for a misspelling of a topic with input, as [Group.AwaitLag] defines it.
 //
 // If the application commits only after it has written, call RequireNoMore afterwards to assert that
 // nothing else was produced. AwaitIdle does not wait for work after a commit or between steps, such
@@ -95,7 +105,8 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 // AwaitIdle cannot see inside a client. Flush producers that buffer records, and wait for the group
 // of an unsupervised client that has only just started. Written bytes are tracked with
 // [InMemoryNetwork] and over loopback. Those from another host or a container can be missed. A scope
-// does not wait for a connection that a hook of another scope blocks.
+// waits for its own groups and for those that its processes have joined. It does not wait for a
+// connection that a hook of another scope blocks.
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
 	k.skipIfReal(tb)

@@ -56,6 +56,7 @@ func (h *Handler) autoCreate(scope, client string, names []string) map[string]wi
 		}
 		p, err := h.Meta.PlanTopic(m, metadata.TopicRequest{Name: name, Partitions: -1, Replicas: -1, Room: &room})
 		if err == nil {
+			p.ByApplication = true
 			plans = append(plans, p)
 			h.Journal.AutoCreated.Add(scope, client, name)
 		} else if err.Code != wire.TopicAlreadyExists { // it may have been created since the request

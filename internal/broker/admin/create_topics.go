@@ -78,6 +78,7 @@ func (h *Handler) createRequested(r *transport.Request, req *kmsg.CreateTopicsRe
 		if records += p.Records(); records > maxBatchRecords {
 			return protocol.ErrorWithText(req, wire.PolicyViolation, "Unable to perform excessively large batch operation.")
 		}
+		p.ByApplication = r.Session.Owner != nil // any other client may be the test's
 		plans = append(plans, p)
 		resp.Topics = append(resp.Topics, h.createdTopic(r, p))
 	}

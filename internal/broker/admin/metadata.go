@@ -88,6 +88,7 @@ func (h *Handler) noteFailedLookups(r *transport.Request, resp *kmsg.MetadataRes
 		if t.ErrorCode != 0 {
 			h.Journal.Discards.Add(journal.Discard{
 				Kind: journal.LookupFailed, At: h.Clock.Now(), Topic: names[0], Client: r.ClientKey(), Code: wire.Code(t.ErrorCode), Creates: creates,
+				Count: 1,
 			})
 		}
 		names = names[1:]

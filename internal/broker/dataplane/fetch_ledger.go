@@ -25,6 +25,9 @@ func (f *fetchOp) recordRead(l metadata.Locked, t *target, next int64) (again bo
 	if r.ResponseLost {
 		next = t.part.FetchOffset // the request shows a position, but no record reaches the client
 	}
+	if next > t.part.FetchOffset {
+		l.NoteSent(next)
+	}
 	out := p.Deliveries.Fetch(ledger.Fetch{
 		Conn: ledgerConn(r), Client: ledgerClient(r), Process: r.Session.FullName(""),
 		Activity: f.activity, ReadCommitted: f.committed,

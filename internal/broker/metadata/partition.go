@@ -37,6 +37,8 @@ type Partition struct {
 	watchers []Watcher    // notified once, at the next change
 	blocked  []blockedReader
 
+	input input
+
 	undelivered []undelivered // see deleted.go
 	mayHaveGaps bool          // compaction may have removed records
 
@@ -50,7 +52,7 @@ type Partition struct {
 	compacted int64
 
 	Deleted  atomic.Bool // set with mu held
-	Fetched  atomic.Bool // a consumer has fetched it; for failure messages
+	Fetched  atomic.Bool // a consumer has sent a Fetch for it
 	Produced atomic.Bool // it has stored a batch of a client; for failure messages
 }
 

@@ -40,6 +40,8 @@ type Topic struct {
 	Since      time.Time // when it was added to the cluster, in wall-clock time
 	Grown      time.Time // when partitions were last added, in wall-clock time; zero if never
 	Restored   bool      // it comes from the data directory, which does not store Grown
+	// ByApplication means that a Metadata request or a supervised process has created it.
+	ByApplication bool
 }
 
 // Broker describes a broker as clients see it.

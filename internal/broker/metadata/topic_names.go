@@ -50,15 +50,10 @@ func (m *Snapshot) SimilarTopic(scope, name string) string {
 // ApplicationTopics divides the topics into those that have had a record and the others. It omits
 // those of Kafka and of schema registries.
 func (m *Snapshot) ApplicationTopics(scope string) (written, empty []string) {
-	isWritten := func(p *Partition) bool {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		return p.log.End() > 0
-	}
 	for _, name := range m.VisibleTopics(scope) {
 		switch {
 		case protocol.IsInternal(name) || isSchemasTopic(name):
-		case slices.ContainsFunc(m.Topic(name).Partitions, isWritten):
+		case m.Topic(name).IsWritten():
 			written = append(written, name)
 		default:
 			empty = append(empty, name)

@@ -116,6 +116,7 @@ func (st *Store) AppendBatches(name string, index int32, batches [][]byte) (firs
 		case i == 0:
 			first = res.BaseOffset
 		}
+		p.noteInput(res.LastOffset)
 	}
 	return first, nil
 }

@@ -35,6 +35,8 @@ type TopicPlan struct {
 	ID          [16]byte
 	Configs     []config.Setting
 	Assignments [][]int32 // replicas by partition
+
+	ByApplication bool // as in Topic
 }
 
 // PlanTopic validates a topic in Kafka's order of checks and chooses its replicas. It runs on the
@@ -72,6 +74,7 @@ func (st *Store) CreateTopics(plans []*TopicPlan) {
 		for _, p := range plans {
 			st.Configs.CreateTopic(p.Name, p.Configs)
 			t := &Topic{Name: p.Name, ID: p.ID, Internal: protocol.IsInternal(p.Name), Configs: st.Configs.Topic(p.Name)}
+			t.ByApplication = p.ByApplication
 			st.addTo(m, t, p.Assignments)
 			m.Put(t)
 			st.warnOfTopicConfigs(t)

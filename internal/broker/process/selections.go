@@ -19,6 +19,7 @@ import (
 //	Restarts    static members' successors    starting, rejoining, working  none
 //	Joiners     waits that have just passed   any without earlier groups    none
 //	Consumers   waits for an empty group      any with that group           the same
+//	Unstarted   waits for idleness            starting                      the same
 
 // Starting is an application that is starting or restarting.
 type Starting struct {
@@ -57,6 +58,35 @@ func (s snapshot) starting() (all []Starting) {
 		}
 	}
 	sorted.Func(all, func(a, b Starting) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Unstarted is a running application that has not begun, and whose earlier incarnations never connected.
+type Unstarted struct {
+	Name, Scope string
+	HasDialed   bool
+	ServedAt    time.Time // as in transport.Owner; zero if it has never got that far
+}
+
+// Unstarted returns such applications, except those that the test stops.
+func (reg *Registry) Unstarted() []Unstarted {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.snapshot().unstarted()
+}
+
+func (s snapshot) unstarted() (all []Unstarted) {
+	for _, p := range s.processes {
+		if p.phase != starting || p.connectedBefore || p.isStopping {
+			continue
+		}
+		u := Unstarted{Name: p.owner.Name, Scope: p.Scope, HasDialed: p.owner.Connected.Load()}
+		if at := p.owner.ServedAt.Load(); at != 0 {
+			u.ServedAt = time.Unix(0, at)
+		}
+		all = append(all, u)
+	}
+	sorted.Func(all, func(a, b Unstarted) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

@@ -94,13 +94,33 @@ func (s *startup) lacksGroups() bool { return len(s.joined) < len(s.expected) }
 
 // noteWork records a request that shows that its process has started.
 func noteWork(r *transport.Request) {
-	if o := r.Session.Owner; o != nil && (r.Key == wire.Produce || r.Key == wire.Fetch) && !o.Working.Load() {
+	o := r.Session.Owner
+	if o == nil || r.Key == wire.ApiVersions || r.Key == wire.SASLHandshake || r.Key == wire.SASLAuthenticate {
+		return
+	}
+	if o.ServedAt.Load() == 0 {
+		o.ServedAt.Store(time.Now().UnixNano())
+	}
+	if (r.Key == wire.Produce || r.Key == wire.Fetch) && !o.Working.Load() {
 		o.Working.Store(true)
 	}
 }
 
 // hasBegun reports whether the incarnation has joined a group, fetched or produced.
 func (l *Link) hasBegun() bool { return len(l.joined) > 0 || l.owner.Working.Load() }
+
+// GroupsOf returns the groups that the running processes of a scope have joined.
+func (reg *Registry) GroupsOf(scope string) map[string]bool {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	all := map[string]bool{}
+	for _, l := range reg.latest {
+		if strings.HasPrefix(l.Scope, scope) {
+			maps.Copy(all, l.groups())
+		}
+	}
+	return all
+}
 
 // Membership is a group that a process has joined.
 type Membership struct{ Process, Group string }

@@ -193,6 +193,7 @@ func (f *fetch) acquire(t *target, l metadata.Locked) {
 	}
 	p.armTimer()
 	p.sentTo = max(p.sentTo, got.Ranges[len(got.Ranges)-1].Last+1)
+	l.NoteSent(p.sentTo)
 	p.lastSent = ledger.Sent{Topic: p.source.Topic, Partition: p.source.Index, At: now, Client: f.s.client}
 	l.ApplyCorruption(f.s.node, got.Batches)
 	f.results.of(t.partitionKey).add(got)

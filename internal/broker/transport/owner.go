@@ -17,6 +17,9 @@ type Owner struct {
 	LastEarlierConn uint64
 	// Connected is set once a client has connected to this incarnation of the process.
 	Connected atomic.Bool
+	// ServedAt is the wall-clock time of its first request after a connection's handshake and login, in Unix
+	// nanoseconds, or 0.
+	ServedAt atomic.Int64
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool
 	// IdledOut counts the connections that the brokers have closed after connections.max.idle.ms.

@@ -15,15 +15,15 @@ import (
 // progress. The descriptions are complete only if explain is set. It needs the embedded broker.
 func (c *Checker) Busy(explain bool) (busy []string) {
 	var caughtUp []Lag
-	for _, id := range c.broker.Groups.IDs() {
-		if !c.inScope(id) {
-			continue
-		}
+	for _, id := range c.groupIDs() {
 		if g, ok := c.group(id); ok {
 			g.forWait = true
 			reasons, lag := g.busy(explain)
 			for _, reason := range reasons {
 				busy = append(busy, "group "+display.Name(id)+" "+reason)
+			}
+			if len(reasons) > 0 && !c.inScope(id) {
+				busy = append(busy, "that group is outside this scope: if other tests use it too, give this scope's process a group ID from Name")
 			}
 			if len(reasons) == 0 && lag.Partitions != nil {
 				caughtUp = append(caughtUp, lag)
@@ -39,6 +39,17 @@ func (c *Checker) Busy(explain bool) (busy []string) {
 		}
 	}
 	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.unfinishedJoins(c.inScope), c.busyProcesses())
+}
+
+// groupIDs returns the groups of the scope. They include a group without its prefix that one of its
+// processes has joined, as a service with a fixed group ID does.
+func (c *Checker) groupIDs() []string {
+	ids := c.broker.Groups.IDs()
+	if c.scope == "" {
+		return ids
+	}
+	joined := c.broker.Processes.GroupsOf(c.scope)
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !c.inScope(id) && !joined[id] })
 }
 
 // busy describes why a group is not caught up. It also returns the lag, if it has measured that.

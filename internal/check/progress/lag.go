@@ -251,6 +251,9 @@ func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw stri
 		if len(g.Members) == 0 && len(g.PendingMembers) > 0 { // its subscription is not known yet
 			pending = append(pending, "the group "+g.awaitsJoin())
 		}
+		if ok && len(pending) == 0 {
+			pending = g.missesInput()
+		}
 	}
 	if explain {
 		saw = lag.String() + textfmt.Lines(textfmt.Few(pending, "reasons"))

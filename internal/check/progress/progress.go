@@ -7,6 +7,7 @@
 //   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
 //     that are going on (fetching.go).
 //   - What is unknown or about to change is not done (controls.go, processes.go, joiners.go, steps.go).
+//   - Nor is input that a service has yet to find (input.go).
 //
 // All methods of a Checker run on the control loop. On a real cluster they use only what Kafka's
 // admin APIs show.

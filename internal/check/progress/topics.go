@@ -178,13 +178,8 @@ func (g group) misspelled() (found []string) {
 		return nil
 	}
 	meta, read := g.broker.Meta.Load(), g.subscribed()
-	wanted := g.asked()
-	for _, m := range g.Members {
-		for _, topic := range m.Subscribed {
-			wanted[topic] = m.ClientID
-		}
-	}
-	for topic, client := range wanted {
+	for _, w := range g.wants() {
+		topic, client := w.topic, w.client
 		if _, deleted := g.ledger.Ownership.Deletion(topic); deleted || meta.Topic(topic) != nil {
 			continue
 		}
@@ -197,7 +192,7 @@ func (g group) misspelled() (found []string) {
 		}
 		if near := display.NearName(name, unread); near != "" {
 			text := fmt.Sprintf("%s wants the topic %q, which does not exist, and the group does not read %q: is it misspelled?",
-				display.Name(client), display.Bounded(topic), g.scope+near)
+				display.OneLine(client), display.Bounded(topic), g.scope+near)
 			if g.ledger.Ownership.ForgotTopics() {
 				text += ownership.ForgotTopicsNote
 			}
