@@ -156,8 +156,8 @@ func TestRestartAbortsTheOpenTransaction(t *testing.T) {
 			}
 			return errors.Join(err, cl.EndTransaction(ctx, kgo.TryCommit))
 		}).AwaitExit(t)
-		require.Len(t, k.Topic("in").Records(), 2)
-		k.Topic("in").ReadCommitted().RequireRecords(t, fakekafka.InOrder(fakekafka.KV("k", "txn-2")))
+		require.Len(t, k.Topic("in").ReadUncommitted().Records(), 2)
+		k.Topic("in").RequireRecords(t, fakekafka.InOrder(fakekafka.KV("k", "txn-2")))
 	})
 }
 

@@ -68,7 +68,10 @@ func (t clusterTest) Within(tb testing.TB, block func(context.Context) error) {
 	})
 }
 
-func (t clusterTest) IdleExceptSteps(ctx context.Context) error {
+func (t clusterTest) IdleInSearch(ctx context.Context, awaitsSteps bool) error {
+	if awaitsSteps {
+		return t.k.idle(ctx, busyOrInStep)
+	}
 	return t.k.idle(ctx, (*progress.Checker).Busy)
 }
 

@@ -16,7 +16,7 @@
 //   - Expect several records: [InOrder], [AnyOrder], [PerKey], [AtLeastOnce].
 //   - Write and check records: [Cluster.Topic], [TopicHandle.Produce], [TopicHandle.AwaitRecords],
 //     [TopicHandle.AwaitMatches], [TopicHandle.RequireRecords], [TopicHandle.RequireNoMore],
-//     [TopicHandle.ReadCommitted].
+//     [TopicHandle.ReadUncommitted].
 //   - Check a group's progress: [Cluster.Group], [Group.AwaitFetching], [Group.AwaitLag],
 //     [Group.RequireLag].
 //   - Wait for all groups: [Cluster.AwaitIdle].
@@ -169,7 +169,7 @@
 //     [Cluster.Scope].
 //   - Limit rules with Times, or remove them. Otherwise a retriable error can block franz-go's
 //     ProduceSync even after its context ends, or delay Close by 45 s.
-//   - [TopicHandle] reads aborted records too, unless you use [TopicHandle.ReadCommitted].
+//   - [TopicHandle] reads only committed records, unless you use [TopicHandle.ReadUncommitted].
 //     Transaction markers occupy offsets.
 //   - Close never returns for a fenced static member of confluent-kafka-go before 2.15.1, even on
 //     Apache Kafka. Leave such a consumer open after a fatal error.

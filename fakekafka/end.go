@@ -86,6 +86,5 @@ func (k *Cluster) logFailureReport() {
 		k.tb.Logf("fakekafka: … and timelines of %s more: Group(id).Timeline() has each", count(more, "group"))
 	}
 	k.reportUnassigned(ids)
-	k.reportUncommitted()
 	k.tb.Logf("fakekafka: this run's seed: fakekafka.Seed(%d)", k.embedded().Seed())
 }

@@ -15,8 +15,8 @@ import (
 func TestLoadWarnsIfRetentionDeletesItsRecords(t *testing.T) {
 	const old, fresh = `{"key":"k","value":"v","timestamp":"2020-01-01T00:00:00Z"}`, `{"key":"k","value":"v"}`
 	for _, c := range []struct{ line, config, fix string }{
-		{old, "cleanup.policy=delete", "retention.ms=-1"},
-		{old, "cleanup.policy=compact,delete", "retention.ms=-1"},
+		{old, "cleanup.policy=delete", ""},
+		{old, "cleanup.policy=compact,delete", ""},
 		{old, "retention.ms=86400000", "retention.ms=-1"},
 		{fresh, "retention.bytes=0", "retention.bytes=-1"},
 		{fresh, "retention.bytes=1000", ""},

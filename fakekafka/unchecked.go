@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // This file logs what an option or a wait cannot check, and what delays a stop. None of it fails a test.
@@ -40,14 +39,5 @@ func (p *Process) drain() {
 	if n := p.link.OpenConnections(); n > 0 {
 		p.app.k.logUnchecked(p.Name(), "process %q has exited with %s still open; NoLeaks cannot check its clients, "+
 			"because the exit disconnects them", p.Name(), count(n, "connection"))
-	}
-}
-
-// logGroupsOutsideScope logs the groups of the scope's processes that Idle does not wait for.
-func (k *Cluster) logGroupsOutsideScope() {
-	for _, m := range k.embedded().Processes.OutsideScope(k.core.Prefix) {
-		group := display.Bounded(m.Group)
-		k.logUnchecked(m.Group, "AwaitIdle cannot check group %q of process %q, because the group is outside this scope; "+
-			"give the process the group ID from the scope's Name(%q)", group, m.Process, group)
 	}
 }

@@ -117,23 +117,3 @@ func TestSlowCleanupIsLoggedWithItsLocation(t *testing.T) {
 		})
 	}
 }
-
-func TestScopeLogsAGroupThatAwaitIdleIgnores(t *testing.T) {
-	t.Parallel()
-	for inScope, want := range map[bool]string{false: `AwaitIdle cannot check group "g" of process "worker"`, true: ""} {
-		fk.Bubble(t, func(t *testing.T, shared *fk.Cluster) {
-			tb, neighbor := faketb.New(t), faketb.New(t)
-			k, group := shared.Scope(tb), "g"
-			if inScope {
-				group = k.Name(group)
-			}
-			m := joinAsProcess(t, k, k.Go("worker", idleApp), group, nil)
-			m.Do(fetchFrom(0, 0, -1, "orders", 0))
-			k.AwaitIdle(t)
-			k.AwaitIdle(t)
-			shared.Scope(neighbor).AwaitIdle(t)
-			requireUnchecked(t, neighbor, "")
-			requireUnchecked(t, tb, want)
-		}, fk.Topic("orders", 1))
-	}
-}

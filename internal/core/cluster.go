@@ -53,8 +53,9 @@ type Test interface {
 	Abort()
 	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.
 	Within(tb testing.TB, wait func(context.Context) error)
-	// IdleExceptSteps is Cluster.Idle, but does not wait for processes that are in a step.
-	IdleExceptSteps(ctx context.Context) error
+	// IdleInSearch is Cluster.Idle without its rules on input, because a search has its own. It waits for
+	// processes that are in a step only if awaitsSteps is set.
+	IdleInSearch(ctx context.Context, awaitsSteps bool) error
 	// TestContext ends when the function of a test has returned; nil stands for the cluster's test.
 	// It never ends if there is no such test, or if its cleanups have begun.
 	TestContext(tb testing.TB) context.Context
@@ -96,6 +97,8 @@ type Link interface {
 	Stopped()
 	StartAgain()
 	KeepPorts()
+	// Crashed explains why the crash of the incarnation has cut nothing off, or returns "".
+	Crashed() string
 }
 
 // EventProcess is the kind of event that reports the start or the end of a process.

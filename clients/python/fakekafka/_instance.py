@@ -51,6 +51,9 @@ class Instance:
         The members and open transactions remain until they time out, or until
         Broker.instance starts this name again with a new address. A consumer that
         commits automatically can block when it is closed afterwards.
+
+        It fails if no client has ever used the instance's address, and a consumer has
+        connected to the cluster's since its start.
         """
         self._api.call("POST", self._path + "/crash")
 

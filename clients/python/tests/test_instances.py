@@ -196,13 +196,15 @@ def test_a_blocking_fast_forward_may_expire_a_crashed_instance(
         assert group.assignment() == {}
 
 
-def test_a_crash_without_a_connection_is_diagnosed(
+def test_a_crash_without_a_connection_fails(
     kafka: Broker, recwarn: pytest.WarningsRecorder
 ) -> None:
     a = kafka.instance("a")
     with polling(kafka, "x"):
         kafka.group("billing").wait_stable(1, timeout=LONG)
-        a.crash()
+        with pytest.raises(AssertionError, match="instance's own bootstrap address"):
+            a.crash()
+        kafka.instance("later").crash()  # the consumer cannot be its own
     (diagnosis,) = kafka.get("diagnoses")["diagnoses"]
     assert diagnosis["kind"] == "unconnected-process"
     assert "instance's own bootstrap address" in diagnosis["message"]

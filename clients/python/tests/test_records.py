@@ -190,12 +190,12 @@ def test_expectations(kafka: Broker) -> None:
 
 def test_read_committed(kafka: Broker) -> None:
     write_aborted(kafka)
-    committed = kafka.topic("orders", read_committed=True)
+    committed = kafka.topic("orders")
     assert committed.records() == []
     committed.assert_no_more()
     with pytest.raises(AssertionError):
         committed.wait_records("aborted", timeout=SHORT)
-    kafka.topic("orders").assert_records("aborted")
+    kafka.topic("orders", read_committed=False).assert_records("aborted")
 
 
 def test_records_reads_every_page(kafka: Broker) -> None:
@@ -300,18 +300,15 @@ def test_waits_leave_the_default_limit_to_the_broker(kafka, monkeypatch):
     assert ["timeout=" in path for path in paths] == [False, False, False, True]
 
 
-def test_assert_no_more_prints_what_it_cannot_check(
-    kafka: Broker, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_assert_no_more_counts_a_compacted_record(kafka: Broker) -> None:
     prices = kafka.topic("prices")
     prices.create(configs={"cleanup.policy": "compact"})
     prices.assert_no_more()
-    assert capsys.readouterr().err == ""
     prices.produce("1", "2", key="tea")
     prices.compact()
     prices.wait_count(1)
-    prices.assert_no_more()
-    assert "cannot check topic prices for more records" in capsys.readouterr().err
+    with pytest.raises(AssertionError, match="deleted records count too"):
+        prices.assert_no_more()
 
 
 def test_compact(kafka: Broker) -> None:

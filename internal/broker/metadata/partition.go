@@ -40,6 +40,7 @@ type Partition struct {
 	input input
 
 	undelivered []undelivered // see deleted.go
+	removed     removedLog    // see removed.go
 	mayHaveGaps bool          // compaction may have removed records
 
 	lastSize, lastStart int64     // of the log, at its last change
@@ -168,6 +169,7 @@ func (p *Partition) Delete() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Deleted.Store(true)
+	p.forgetRemoved(0)
 	p.log = partitionlog.New(p.log.Config(), p.store.Clock.NowMillis(), &p.random)
 	p.completeAcks()
 	p.changed()

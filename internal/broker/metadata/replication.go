@@ -92,6 +92,7 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 		r.corrupt[id] = slices.DeleteFunc(r.corrupt[id], func(base int64) bool { return base >= end })
 	}
 	p.Deliveries.Truncate(end)
+	p.input.truncate(end)
 	p.forgetUndelivered(end)
 	p.forgetRemoved(end)
 	p.removed.from = min(p.removed.from, end)

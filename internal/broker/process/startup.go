@@ -7,7 +7,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Supervision describes the application that an incarnation belongs to.
@@ -119,27 +118,5 @@ func (reg *Registry) GroupsOf(scope string) map[string]bool {
 			maps.Copy(all, l.groups())
 		}
 	}
-	return all
-}
-
-// Membership is a group that a process has joined.
-type Membership struct{ Process, Group string }
-
-// OutsideScope returns the groups without a scope's prefix that its running processes have joined,
-// sorted by process and group.
-func (reg *Registry) OutsideScope(prefix string) (all []Membership) {
-	reg.mu.Lock()
-	defer reg.mu.Unlock()
-	for owner, l := range reg.latest {
-		if !strings.HasPrefix(l.Scope, prefix) {
-			continue
-		}
-		for _, group := range sorted.Keys(l.groups()) {
-			if !strings.HasPrefix(group, prefix) {
-				all = append(all, Membership{owner.Name, group})
-			}
-		}
-	}
-	sorted.Stable(all, func(a, b Membership) int { return strings.Compare(a.Process, b.Process) })
 	return all
 }

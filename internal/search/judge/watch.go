@@ -122,12 +122,9 @@ func (w *watch) awaitIdle() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
-	var err error
-	if !w.command {
-		err = w.in.Cluster().Idle(ctx)
-	} else {
-		// The command has its own rules for the steps that follow a commit.
-		err = core.Of(w.in.Cluster()).Test.IdleExceptSteps(ctx)
+	// The command has its own rules for the steps that follow a commit.
+	err := core.Of(w.in.Cluster()).Test.IdleInSearch(ctx, !w.command)
+	if w.command {
 		// Idle ignores a group without members, such as that of a job that has exited.
 		for _, id := range w.traffic.usage(nil).groups {
 			if err == nil {

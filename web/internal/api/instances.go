@@ -118,7 +118,7 @@ func (s *server) addInstance(name string) (*instance, error) {
 }
 
 // onInstance returns an endpoint that calls act with the locked instance in the request's path.
-func (s *server) onInstance(act func(*instance)) endpoint {
+func (s *server) onInstance(act func(*instance) error) endpoint {
 	return func(r *http.Request) (any, error) {
 		if err := noBody(r); err != nil {
 			return nil, err
@@ -132,30 +132,39 @@ func (s *server) onInstance(act func(*instance)) endpoint {
 		}
 		in.mu.Lock()
 		defer in.mu.Unlock()
-		act(in)
-		return nil, nil
+		return nil, act(in)
 	}
 }
 
 // beginStop accepts a crashed instance, because a test still has to close its clients.
-func (s *server) beginStop(in *instance) {
+func (s *server) beginStop(in *instance) error {
 	if !in.stopping && !in.crashed {
 		in.stopping = true
 		s.link(in).BeginStop()
 	}
+	return nil
 }
 
-func (s *server) endStop(in *instance) {
+func (s *server) endStop(in *instance) error {
 	if in.stopping {
 		in.stopping = false
 		s.link(in).Stopped()
 	}
+	return nil
 }
 
-func (s *server) crashInstance(in *instance) {
+// crashInstance fails, as App.Crash does, if the instance's clients seem to use the cluster's address.
+func (s *server) crashInstance(in *instance) error {
+	wasRunning := !in.crashed
 	in.stopping, in.crashed = false, true
 	s.link(in).KeepPorts()
 	in.app.Crash()
+	if wasRunning {
+		if text := s.link(in).Crashed(); text != "" {
+			return conflict(errors.New(text))
+		}
+	}
+	return nil
 }
 
 // endStops ends the stops of all instances.
@@ -165,7 +174,7 @@ func (s *server) endStops() {
 	for _, name := range sorted.Keys(s.instances.byName) {
 		in := s.instances.byName[name]
 		in.mu.Lock()
-		s.endStop(in)
+		_ = s.endStop(in) // it cannot fail
 		in.mu.Unlock()
 	}
 }

@@ -1057,7 +1057,9 @@ paths:
     post:
       operationId: crashInstance
       summary: Cut an instance off, so that it cannot flush, commit or leave
-      description: Its members and open transactions remain until they time out, or until it is started again.
+      description: |
+        Its members and open transactions remain until they time out, or until it is started again. The status is 409
+        if no client has ever used its address, and a consumer has connected to the cluster's since its start.
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "204": {description: "Its connections are closed, and its address no longer works."}
@@ -1573,7 +1575,7 @@ components:
         value_schema: {type: string, description: "SUBJECT[@VERSION][#MESSAGE], in place of the topic's subject."}
         headers: {nullable: true, description: "An object of names and values, or an array of Header."}
         partition: {type: integer, description: "By default chosen by the key, as in the Java client."}
-        timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default. The time 0, in either form, also means now."}
+        timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default. With a timestamp, the topic gets retention.ms=-1, unless a retention time is set."}
     Matcher:
       type: object
       description: An expected record. Only the fields that are present are compared. Give at most one of key, key_base64 and key_json, and at most one of value, value_base64, json and json_subset.
