@@ -46,8 +46,8 @@ type App struct {
 // an error causes a restart instead.
 //
 // The application is stopped when the test ends. After a stop, run must return nil or a cancellation:
-// an error that wraps [context.Canceled], or whose text ends with "context canceled". If semicolons or
-// newlines divide the text, as with [errors.Join], each part must name the cancellation.
+// an error that wraps only [context.Canceled], or whose text ends with that of a cancellation. If
+// semicolons or newlines divide the text, as with [errors.Join], each part must name a cancellation.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
 // knows all clients that use them by name, in place of their client.id: in [Group.Member],
@@ -74,7 +74,8 @@ func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) erro
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the
 // child and the death of the test binary. Canceling the context of [exec.CommandContext] stops the
-// application too. Exec does not work with [InMemoryNetwork] or the build tag faketime.
+// application too, in place of the command's Cancel. Exec does not work with [InMemoryNetwork] or
+// the build tag faketime.
 //
 // On Windows, Stop sends a console break, which Go reports as [os.Interrupt]. It kills the group
 // 2 s later, or at once if the test shares no console with it. That kill does not fail the test.
@@ -185,6 +186,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p.link.Supervise(previous, process.Supervision{
 		Scope:      a.k.core.Prefix,
 		Running:    a.s.Running,
+		Finished:   func() bool { return a.s.Ends().IsFinished },
 		Restarts:   a.restarts.Load(),
 		StartLimit: a.k.core.Options.ReactionLimit(),
 	})

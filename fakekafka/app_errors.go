@@ -1,7 +1,9 @@
 package fakekafka
 
 import (
+	"context"
 	"errors"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
@@ -47,6 +49,8 @@ func (k *Cluster) adviceOnError(err error) string {
 	failure, isRestartable := errors.AsType[supervisor.RestartableError](err)
 	hasOption := k.core.Options.Harness == nil // servicetest has its own rules
 	switch {
+	case failure.InShutdown && strings.Contains(err.Error(), context.Canceled.Error()):
+		return shutdown + "; if the rest of this error only describes the cancellation, put it before the cancellation, without a semicolon or a newline"
 	case failure.InShutdown && hasOption:
 		return shutdown + "; if the test expects this error, start the cluster or scope with fakekafka.RestartOnError()"
 	case failure.InShutdown:

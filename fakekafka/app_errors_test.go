@@ -296,6 +296,9 @@ func TestErrorOfAProcessNamesItsRemedy(t *testing.T) {
 		"disk full\n    if the service relies on a restart after this error, " + option: returning(errDiskFull),
 		"disk full\n    the process failed during its shutdown, where only a cancellation or the signal to stop is accepted; " +
 			"if the test expects this error, " + option: untilStopped(func(context.Context) error { return errDiskFull }),
+		"stopping; context canceled\n    the process failed during its shutdown, where only a cancellation or the signal to stop is accepted; " +
+			"if the rest of this error only describes the cancellation, put it before the cancellation, without a semicolon or a newline": untilStopped(
+			func(ctx context.Context) error { return fmt.Errorf("stopping; %w", ctx.Err()) }),
 		"context canceled\n    the process was not told to stop; " +
 			"if the test has canceled a context of its own, run the service with the ctx of Go instead": returning(context.Canceled),
 	} {

@@ -29,17 +29,14 @@ func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 	const shutdown = "sleep 0.1; echo stopped >&4; "
 	for name, c := range map[string]struct {
 		trap      string
-		ownCancel bool // it sends SIGUSR1, which is then the only signal that the child handles
+		ownCancel bool // the command has a Cancel that would kill it
 		want      string
 	}{
-		"exits cleanly":              {trap: shutdown + "exit 0"},
-		"exits like a JVM":           {trap: shutdown + "exit 143"},
-		"fails":                      {trap: shutdown + "exit 3", want: "exit status 3"},
-		"aborts":                     {trap: shutdown + "ulimit -c 0; kill -ABRT $$", want: "signal: abort"},
-		"own Cancel, exits cleanly":  {trap: shutdown + "exit 0", ownCancel: true},
-		"own Cancel, dies of signal": {trap: shutdown + "kill -KILL $$", ownCancel: true},
-		"own Cancel, fails":          {trap: shutdown + "exit 3", ownCancel: true, want: "exit status 3"},
-		"own Cancel, aborts":         {trap: shutdown + "ulimit -c 0; kill -ABRT $$", ownCancel: true, want: "signal: abort"},
+		"exits cleanly":    {trap: shutdown + "exit 0"},
+		"exits like a JVM": {trap: shutdown + "exit 143"},
+		"fails":            {trap: shutdown + "exit 3", want: "exit status 3"},
+		"aborts":           {trap: shutdown + "ulimit -c 0; kill -ABRT $$", want: "signal: abort"},
+		"own Cancel":       {trap: shutdown + "exit 3", ownCancel: true, want: "exit status 3"},
 	} {
 		for when, atEnd := range map[string]bool{"during the test": false, "at its end": true} {
 			t.Run(name+"/"+when, func(t *testing.T) {
@@ -49,9 +46,7 @@ func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 				defer cancel()
 				k := fk.Start(tb)
 				app := k.Exec("worker", func(*fk.Process) *exec.Cmd {
-					signals := map[bool]string{false: "TERM", true: "USR1"}[c.ownCancel]
-					ignored := map[bool]string{true: "trap '' TERM; "}[c.ownCancel && atEnd] // the end of the test sends it too
-					cmd := exec.CommandContext(ctx, "sh", "-c", ignored+`trap "$0" $1; echo ready >&4; while :; do sleep 0.02; done`, c.trap, signals)
+					cmd := exec.CommandContext(ctx, "sh", "-c", `trap "$0" TERM; echo ready >&4; while :; do sleep 0.02; done`, c.trap)
 					if c.ownCancel {
 						cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGUSR1) }
 					}
@@ -62,6 +57,10 @@ func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 					cancel()
 					require.Equal(t, c.want != "", app.Exited(t.Context()) != nil)
 					require.Contains(t, k.Timeline(), "was told to stop, because the context of its command was canceled")
+					if c.want == "" {
+						text := timeoutMessage(t, func(ctx context.Context) error { return k.Group("g").Stable(ctx, 1) })
+						require.Contains(t, text, `process "worker" was stopped, because the context of its command was canceled`)
+					}
 				}
 				failures := tb.End()
 				require.Equal(t, "stopped", terminal.line())
@@ -78,15 +77,28 @@ func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 	}
 }
 
-// A deferred cancel can run before the child has started.
-func TestCancelBeforeTheStartOfACommandIsAStop(t *testing.T) {
+func TestCommandWhoseContextIsCanceledCannotStart(t *testing.T) {
 	t.Parallel()
-	k := fk.Start(t)
+	tb := faketb.New(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	k.Exec("worker", func(*fk.Process) *exec.Cmd { return exec.CommandContext(ctx, "true") }).AwaitExit(t)
-	text := timeoutMessage(t, func(ctx context.Context) error { return k.Group("g").Stable(ctx, 1) })
-	require.Contains(t, text, `process "worker" was stopped, because the context of its command was canceled`)
+	app := fk.Start(tb, fk.RestartOnError()).Exec("worker", func(*fk.Process) *exec.Cmd { return exec.CommandContext(ctx, "true") })
+	require.Error(t, app.Exited(t.Context()))
+	require.Contains(t, tb.End(), "the context of the command was canceled before its start")
+}
+
+func TestStartOfACommandAtTheEndOfTheTest(t *testing.T) {
+	t.Parallel()
+	for program, fails := range map[string]bool{"true": false, "./missing": true} {
+		tb := faketb.New(t)
+		fk.Start(tb, fk.RestartOnError()).Exec("worker", func(*fk.Process) *exec.Cmd {
+			if <-tb.Context().Done(); fails {
+				return exec.Command(program)
+			}
+			return exec.CommandContext(tb.Context(), program)
+		})
+		require.Equal(t, fails, tb.End() != "", program)
+	}
 }
 
 func TestDeadlineOfACommandFailsTheTest(t *testing.T) {

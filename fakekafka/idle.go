@@ -93,8 +93,9 @@ func busyOrUnread(c *progress.Checker, explain bool) []string {
 //     paused nor held.
 //   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps
 //     delay the wait for at most half of [WaitLimit], plus the time that a search holds them.
-//   - If there is input, every running process has connected to its own address and logged in. Input
-//     means records that the test has written through a [TopicHandle] and no client has fetched.
+//   - If there is input, every process has connected to its own address and logged in, unless the test
+//     has stopped or crashed it. Input means records that the test has written through a [TopicHandle]
+//     and no client has fetched.
 //   - No consumer asks for a misspelling of a topic with input, as [Group.AwaitLag] defines it.
 //
 // If the application commits only after it has written, call RequireNoMore afterwards to assert that

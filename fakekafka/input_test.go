@@ -10,6 +10,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestFailureOfAServiceThatHasNotFoundItsInput(t *testing.T) {
@@ -95,6 +96,17 @@ func TestUnconnectedInstanceFailsAwaitIdleOnlyWithInput(t *testing.T) {
 		"another has exited": {func(_ *testing.T, k *fk.Cluster, app *fk.App) {
 			app.Stop()
 			k.Go("job", func(context.Context, *fk.Process) error { return nil })
+		}, true},
+		"another has connected and exited": {func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Stop()
+			k.Go("job", func(_ context.Context, p *fk.Process) error {
+				dialBroker(t, k, "job", p.Bootstrap()).Do(metadataOf("orders"))
+				return nil
+			})
+		}, false},
+		"another scope's has exited": {func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Stop()
+			faketb.Run(t, func(tb testing.TB) { k.Scope(tb).Go("job", returning(nil)).AwaitExit(tb) })
 		}, false},
 	} {
 		t.Run(name, func(t *testing.T) {

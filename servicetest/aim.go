@@ -88,7 +88,7 @@ func (c *churner) crashCommitter(in *verdict.Input) {
 	text := fmt.Sprintf("in round %d of seed %d, instance %q had crashed while input %d was committed without its result",
 		len(c.played), c.seeds.rounds, name, in.Number)
 	c.announce(report.Note{Text: text, Victim: name})
-	p.Crash() // it does not wait, and the instance is restarted as after an error
+	p.Crash() // it does not wait, and the instance is restarted
 	p.Expire()
 }
 

@@ -115,6 +115,16 @@ func TestMisspelledTopicFailsTheWaitsOfEveryReader(t *testing.T) {
 	}
 }
 
+func TestOneLookupOfAConsumerWithoutAGroupShowsAMisspelling(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.k.Topic("orders").Produce(fk.V("a"))
+		f.fill(1)
+		cl := f.client("direct", kgo.ConsumeTopics("in", "ordres"), kgo.MetadataMinAge(time.Minute), kgo.MetadataMaxAge(time.Hour))
+		require.Equal(t, 1, cl.PollFetches(t.Context()).NumRecords())
+		require.Contains(t, faketb.FatalMessage(t, f.k.AwaitIdle), `asks for the topic "ordres"`)
+	}, fk.Topic("orders", 1))
+}
+
 func TestCorrectTopicPassesTheWaitsOfEveryReader(t *testing.T) {
 	eachReader(t, func(t *testing.T, f fixture, start func(...string), hasGroup bool) {
 		start("orders")

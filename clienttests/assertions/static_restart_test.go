@@ -46,6 +46,7 @@ func (r relayTest) restartStatic(instanceID func(*fk.Process) string) *atomic.In
 func TestRestartedStaticMemberSeesKafkasErrorAndRecovers(t *testing.T) {
 	for name, wait := range map[string]func(relayTest){
 		"AwaitStable":   func(r relayTest) { r.g.AwaitStable(r, 1) },
+		"AwaitOwner":    func(r relayTest) { r.g.AwaitOwner(r, "orders", 0, "a") },
 		"AwaitFetching": func(r relayTest) { r.g.AwaitFetching(r) },
 		"AwaitLag":      func(r relayTest) { r.g.AwaitLag(r, 0) },
 		"AwaitIdle":     func(r relayTest) { r.k.AwaitIdle(r) },
@@ -65,6 +66,19 @@ func TestRestartedStaticMemberSeesKafkasErrorAndRecovers(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestStaticMemberThatNeverReturnsSatisfiesNoWait(t *testing.T) {
+	inRelayTest(t, func(r relayTest) {
+		r.restartStatic(func(p *fk.Process) string {
+			if p.Incarnation() > 1 {
+				time.Sleep(25 * time.Second)
+			}
+			return "a"
+		})
+		require.Contains(r, faketb.FatalMessage(r.T, func(tb testing.TB) { r.g.AwaitOwner(tb, "orders", 0, "a") }), "earlier incarnation")
+		require.Contains(r, faketb.FatalMessage(r.T, func(tb testing.TB) { r.g.AwaitStable(tb, 1) }), "earlier incarnation")
+	})
 }
 
 func TestRestartWithAnotherInstanceIDIsNotRejected(t *testing.T) {

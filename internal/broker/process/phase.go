@@ -44,6 +44,8 @@ type state struct {
 	phase      phase
 	hasBegun   bool // in the phase cutOff, this describes the incarnation that has ended
 	isStopping bool // the test is stopping or restarting it
+
+	finishedUnconnected bool
 }
 
 // snapshot is the input of the selections. It is valid while Registry.mu is held.
@@ -60,6 +62,7 @@ func (reg *Registry) snapshot() snapshot {
 		s.processes = append(s.processes, state{
 			startup: &l.startup, owner: owner,
 			phase: l.phase(), hasBegun: l.hasBegun(), isStopping: owner.IsStopping(),
+			finishedUnconnected: l.finishedUnconnected(),
 		})
 	}
 	return s

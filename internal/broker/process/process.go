@@ -51,7 +51,7 @@ type Registry struct {
 	members      map[memberKey]member
 	transactions map[string]origin
 	unreleased   map[memberKey]*unreleased
-	latest       map[*transport.Owner]*Link // of each running application
+	latest       map[*transport.Owner]*Link // of each running application; see also finishedUnconnected
 	bypasses     []Bypass
 }
 
@@ -119,7 +119,14 @@ func (l *Link) BeginStop() {
 func (l *Link) AnnounceStop() { l.reg.Groups.StopBegan(l.owner) }
 
 // BeginCleanup lifts the delays of fault rules for this incarnation, because its test has ended.
-func (l *Link) BeginCleanup() { l.cleanUp() }
+func (l *Link) BeginCleanup() {
+	l.cleanUp()
+	l.reg.mu.Lock()
+	defer l.reg.mu.Unlock()
+	if !l.Running() {
+		delete(l.reg.latest, l.owner)
+	}
+}
 
 // EndStop undoes BeginStop, and applies the leaves that still wait. CutOff applies them too.
 func (l *Link) EndStop() {

@@ -19,7 +19,7 @@ import (
 //	Restarts    static members' successors    starting, rejoining, working  none
 //	Joiners     waits that have just passed   any without earlier groups    none
 //	Consumers   waits for an empty group      any with that group           the same
-//	Unstarted   waits for idleness            starting                      the same
+//	Unstarted   waits for idleness            starting, ended unconnected   the same
 
 // Starting is an application that is starting or restarting.
 type Starting struct {
@@ -61,10 +61,12 @@ func (s snapshot) starting() (all []Starting) {
 	return all
 }
 
-// Unstarted is a running application that has not begun, and whose earlier incarnations never connected.
+// Unstarted is an application that has not begun, and whose earlier incarnations never connected. It is
+// running, or has finished by itself without ever connecting.
 type Unstarted struct {
 	Name, Scope string
 	HasDialed   bool
+	HasFinished bool
 	ServedAt    time.Time // as in transport.Owner; zero if it has never got that far
 }
 
@@ -77,10 +79,11 @@ func (reg *Registry) Unstarted() []Unstarted {
 
 func (s snapshot) unstarted() (all []Unstarted) {
 	for _, p := range s.processes {
-		if p.phase != starting || p.connectedBefore || p.isStopping {
+		isStarting := p.phase == starting && !p.connectedBefore && !p.isStopping
+		if !isStarting && !p.finishedUnconnected {
 			continue
 		}
-		u := Unstarted{Name: p.owner.Name, Scope: p.Scope, HasDialed: p.owner.Connected.Load()}
+		u := Unstarted{Name: p.owner.Name, Scope: p.Scope, HasDialed: p.owner.Connected.Load(), HasFinished: p.finishedUnconnected}
 		if at := p.owner.ServedAt.Load(); at != 0 {
 			u.ServedAt = time.Unix(0, at)
 		}

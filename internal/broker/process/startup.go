@@ -14,6 +14,8 @@ type Supervision struct {
 	Scope string // the prefix of its scope's names
 	// Running reports whether the application runs or will be restarted.
 	Running func() bool
+	// Finished reports whether the application has ended by itself, without an error. It may be nil.
+	Finished func() bool
 	// Restarts counts how often the test has restarted it.
 	Restarts int64
 	// StartLimit is how long an incarnation can count as starting. Some applications use Kafka only
@@ -72,11 +74,17 @@ func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
 	l.reg.mu.Lock()
-	if !l.Running() {
+	if !l.Running() && !l.finishedUnconnected() {
 		delete(l.reg.latest, l.owner)
 	}
 	l.reg.mu.Unlock()
 	l.reg.Loop.Notify()
+}
+
+// finishedUnconnected reports whether the application has finished without ever connecting, as a program
+// does that only prints its usage. The registry keeps it for Unstarted until its test ends.
+func (l *Link) finishedUnconnected() bool {
+	return l.Finished != nil && l.Finished() && !l.connectedBefore && !l.HasConnected()
 }
 
 // groups returns the groups that the next incarnation is expected to join.

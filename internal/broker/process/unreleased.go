@@ -123,6 +123,13 @@ func (reg *Registry) hasCoordinator(group string) (ok bool) {
 	return ok
 }
 
+// IsUnreleased reports whether a member is one that a restart has kept.
+func (reg *Registry) IsUnreleased(group, member string) bool {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	return reg.unreleased[memberKey{group, member}] != nil
+}
+
 // HasUnreleased reports whether a restart has kept a static KIP-848 member in a group.
 func (reg *Registry) HasUnreleased(group string) bool {
 	reg.mu.Lock()

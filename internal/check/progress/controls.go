@@ -30,7 +30,13 @@ func (c *Checker) Lasting(id string, ok bool, saw string) (bool, string) {
 func (g group) pendingControls() []string {
 	reasons := g.clients.Pending(time.Now(), g.State, g.ledger.Ownership, g.reactionLimit)
 	g.noteLapses(pendingControl, reasons)
-	return g.describe(reasons)
+	pending := g.describe(reasons)
+	for _, m := range g.Members {
+		if m.InstanceID != "" && g.broker.Processes.IsUnreleased(g.ID, m.ID) {
+			pending = append(pending, g.reasonText(members.Reason{Kind: members.Restarting, Member: m}))
+		}
+	}
+	return pending
 }
 
 // describe returns a line for each reason, and has the wait evaluated again when one lapses.

@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -86,7 +87,9 @@ func (c *Checker) unconnectedText(p process.Unstarted, topics []string) string {
 	if p.HasDialed {
 		state, remedy = "has never got past a connection's handshake and login", "check its security settings"
 	}
-	remedy += ", or raise " + pick("WaitLimit", "the timeout") + " if it starts slowly"
+	if !p.HasFinished {
+		remedy += ", or raise " + pick("WaitLimit", "the timeout") + " if it starts slowly"
+	}
 	return fmt.Sprintf("%s %q %s, and no client has fetched the test's records in %s: %s; if it is not meant to read them, %s instead",
 		pick("process", "instance"), display.Bounded(p.Name), state, nameList(topics), remedy, pick("wait with AwaitLag", "wait for a group's lag"))
 }
@@ -127,16 +130,25 @@ func (g group) autoCreated() (all []want) {
 }
 
 // repeatedLookups returns the missing topics that a connected client keeps asking for. franz-go sends
-// nothing else until one of its topics exists. A single lookup is usually an admin client's.
+// nothing else until one of its topics exists. A single lookup is usually an admin client's, unless
+// that client has fetched.
 func (c *Checker) repeatedLookups() (all []want) {
 	j := c.broker.Journal
 	for _, d := range j.Discards.VisibleTo(c.scope, journal.LookupFailed) {
 		isOfScope := c.inScope(d.Topic) || c.inScope(d.Client.Scope)
-		if isOfScope && d.Count > 1 && !c.broker.Meta.HasTopic(d.Topic) && j.Clients.IsConnected(d.Client) {
+		if !isOfScope || c.broker.Meta.HasTopic(d.Topic) || !j.Clients.IsConnected(d.Client) {
+			continue
+		}
+		if d.Count > 1 || c.hasFetched(d.Client.Name) {
 			all = append(all, want{d.Topic, d.Client.Name})
 		}
 	}
 	return all
+}
+
+func (c *Checker) hasFetched(client string) bool {
+	n, _ := c.broker.Journal.Requests(journal.RequestQuery{Key: wire.Fetch, Client: client, VisibleTo: c.scope})
+	return n > 0
 }
 
 // fetchedTopics returns the topics that the application has created and fetched. Only that shows a

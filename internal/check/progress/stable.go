@@ -56,7 +56,7 @@ func (g group) stable() (ok bool, saw string) {
 	if len(replaced) == 0 { // an instance has rejoined the group with its first member
 		replaced = g.restartingMembers()
 	}
-	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), replaced, g.pendingControls())
+	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), slices.Compact(append(replaced, g.pendingControls()...)))
 	for _, m := range g.Members {
 		// A fenced member keeps the group from being stable even if it is not about to rejoin.
 		if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, g.notRejoined(m)) {

@@ -15,7 +15,10 @@ type startError struct{ error }
 
 func (e startError) Unwrap() error { return e.error }
 
-var errNilCommand = errors.New("the command is nil")
+var (
+	errNilCommand      = errors.New("the command is nil")
+	errCanceledCommand = errors.New("the context of the command was canceled before its start; give it a live context, or use exec.Command")
+)
 
 // RunCommand runs a child process as the work of the incarnation, and returns when the child's whole
 // process group has exited. It asks the group to terminate when ctx is canceled. It kills the group
@@ -29,7 +32,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if in.hasChild.Store(true); in.Crashed() {
 		return nil
 	}
-	own := observeContext(cmd, in.stopByContext)
+	stopAtCancel(cmd, in.stopByContext)
 	streams, err := connectStreams(cmd, &in.output)
 	if err != nil {
 		return startError{err}
@@ -42,8 +45,10 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if err != nil {
 		streams.finish()
 		if errors.Is(err, context.Canceled) {
-			in.stopByContext()
-			return nil
+			if ctx.Err() != nil || in.cfg.Ending() {
+				return nil
+			}
+			err = errCanceledCommand
 		}
 		return startError{err}
 	}
@@ -55,9 +60,6 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	defer context.AfterFunc(ctx, c.terminate)()
 
 	err = cmd.Wait()
-	if own.ownCancel.Load() {
-		in.stopByContext()
-	}
 	failed := err != nil && ctx.Err() == nil && !in.cfg.Ending()
 	if failed {
 		c.kill()
@@ -70,7 +72,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
 	streams.finish()
-	if err != nil && !stopped && !own.explains(err) {
+	if err != nil && !stopped {
 		return in.output.explain(err)
 	}
 	if !in.Crashed() {

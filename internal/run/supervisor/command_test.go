@@ -180,9 +180,14 @@ func TestCtrlCEndsTheChildren(t *testing.T) {
 }
 
 func TestCallOfCancelStartsNoSecondChild(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), self("").Path, "-test.run=^$")
-	cmd.Cancel = func() error { return nil }
-	own := observeContext(cmd, nil)
-	require.NoError(t, cmd.Cancel())
-	require.Nil(t, own.unstarted.Process)
+	cmd := exec.CommandContext(t.Context(), self("").Path, "-test.list=CallOfCancel")
+	r, w, err := os.Pipe()
+	require.NoError(t, err)
+	defer r.Close()
+	cmd.Stdout, cmd.Cancel = w, func() error { return io.EOF }
+	stopAtCancel(cmd, nil)
+	require.Equal(t, io.EOF, cmd.Cancel())
+	w.Close()
+	output, _ := io.ReadAll(r)
+	require.Empty(t, output)
 }

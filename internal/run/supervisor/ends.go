@@ -3,7 +3,6 @@ package supervisor
 import (
 	"context"
 	"errors"
-	"os/exec"
 	"time"
 )
 
@@ -59,12 +58,12 @@ func (s *Supervisor) handleResult(in *Incarnation, at situation) (restart bool) 
 	}
 	panicked := errors.As(err, new(*panicError))
 	summary := Summary(err)
-	countsAtEnd := strict || panicked || errors.Is(err, exec.ErrNotFound) || errors.Is(err, errNilCommand)
+	cannotStart := errors.As(err, new(startError))
+	countsAtEnd := strict || panicked || cannotStart
 	if ending && !countsAtEnd {
 		s.cfg.Note(NormalEnd, "exited at the end of the test: "+summary, nil)
 		return false
 	}
-	cannotStart := errors.As(err, new(startError))
 	s.noteFailure(err, strict || cannotStart)
 	in.noteHandled() // the test's logger may call Err
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {

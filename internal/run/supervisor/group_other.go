@@ -25,7 +25,6 @@ func (*group) hasOthers() bool                     { return false }
 func (*group) close()                              {}
 
 func terminated(*os.ProcessState) bool { return true }
-func faulted(*os.ProcessState) bool    { return false }
 
 // stopSignal names the request to stop.
 const stopSignal = "a kill"

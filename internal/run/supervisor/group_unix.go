@@ -91,18 +91,5 @@ func terminated(s *os.ProcessState) bool {
 	return ok && (status.Signal() == syscall.SIGTERM || status.ExitStatus() == 128+int(syscall.SIGTERM))
 }
 
-// faulted reports whether the child has died of a signal that its own defect raises.
-func faulted(s *os.ProcessState) bool {
-	if s == nil {
-		return false
-	}
-	status, _ := s.Sys().(syscall.WaitStatus)
-	switch status.Signal() {
-	case syscall.SIGABRT, syscall.SIGBUS, syscall.SIGFPE, syscall.SIGILL, syscall.SIGSEGV:
-		return true
-	}
-	return false
-}
-
 // stopSignal names the request to stop.
 const stopSignal = "SIGTERM"

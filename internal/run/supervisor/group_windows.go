@@ -169,8 +169,5 @@ func (g *group) close() {
 // terminated is always true, because scripts and launchers have no common status for a break.
 func terminated(*os.ProcessState) bool { return true }
 
-// faulted is always false, because Windows has no signals.
-func faulted(*os.ProcessState) bool { return false }
-
 // stopSignal names the request to stop.
 const stopSignal = "the console break"

@@ -49,7 +49,7 @@ type Config struct {
 	// Ended is called when the result of Supervisor.Running may have changed to false.
 	Ended func()
 	// Ending reports whether the test has ended, so that Stop is about to be called. From then on
-	// nothing is restarted automatically, and only a panic or a missing program is a failure,
+	// nothing is restarted automatically, and only a panic or a program that cannot start is a failure,
 	// unless ErrorsFail is true.
 	Ending func() bool
 	// Closing, if set, reports whether all applications are being crashed. The crash of one can make
