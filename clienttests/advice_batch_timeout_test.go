@@ -23,15 +23,15 @@ func TestAdviceOnTheBatchTimeoutOfKafkaGo(t *testing.T) {
 				kafkagotest.ConfigureWriter(p, "writer", w)
 				defer w.Close()
 				for range records {
-					if err := w.WriteMessages(ctx, kafka.Message{Value: []byte("paid")}); err != nil {
+					if err := w.WriteMessages(ctx, kafka.Message{Value: []byte("paid")}, kafka.Message{Value: []byte("sent")}); err != nil {
 						return err
 					}
 				}
 				<-ctx.Done()
 				return nil
 			})
-			failure = faketb.Run(t, func(t testing.TB) { k.Topic("orders").AwaitCount(t, records) })
-		}, fakekafka.Topic("orders", 1))
+			failure = faketb.Run(t, func(t testing.TB) { k.Topic("orders").AwaitCount(t, 2*records) })
+		}, fakekafka.Topic("orders", 2))
 		return failure
 	}
 	require.Contains(t, await(0), "if the application has the default BatchTimeout, set a lower one")

@@ -37,7 +37,8 @@ type App struct {
 	restarts atomic.Int64 // calls of Restart
 
 	endedWaits atomic.Bool // it has failed the test, and ended its Await calls
-	cleaningUp atomic.Bool // stopAtEnd was called
+	cleaningUp atomic.Bool // its test has ended, or has called Close
+	closing    atomic.Bool // its test has called Close
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns nil, it is finished.

@@ -52,6 +52,7 @@ func endInstances(tests []*Cluster) {
 	for _, k := range tests {
 		for _, a := range concurrent.Values(&k.apps.ofTest) {
 			a.cleaningUp.Store(true)
+			a.closing.Store(true)
 			all = append(all, a)
 		}
 	}

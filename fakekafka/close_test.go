@@ -72,6 +72,24 @@ func TestCloseReportsAFailedShutdown(t *testing.T) {
 	})
 }
 
+func TestCloseReportsAStuckProcessUnlessItHasCrashed(t *testing.T) {
+	t.Parallel()
+	for _, crashes := range []bool{false, true} {
+		forEachClosable(t, func(t *testing.T, tb *faketb.TB, k, root *fk.Cluster) {
+			app := k.Go("worker", func(_ context.Context, p *fk.Process) error { return idleApp(p.Context(), p) })
+			if crashes {
+				app.Crash()
+			}
+			root.Close()
+			if failures := tb.End(); crashes {
+				require.Empty(t, failures)
+			} else {
+				require.Regexp(t, "the process is stuck: .* call Crash first", failures)
+			}
+		})
+	}
+}
+
 func TestCloseReportsAHoldThatStillBlocks(t *testing.T) {
 	t.Parallel()
 	for _, releases := range []bool{false, true} {

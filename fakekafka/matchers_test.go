@@ -174,4 +174,9 @@ func TestPartitionField(t *testing.T) {
 	// A record that was read brings no partition with it.
 	k.Topic("copy").Produce(read, read)
 	k.Topic("copy").RequireRecords(t, fk.InOrder(read, read.At(time.Time{})))
+
+	// Nor does one whose Partition the test has cleared.
+	read.Partition = 0
+	topic.Produce(read.On(1))
+	require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, fk.AtMostOnce(read)) }), "at most once")
 }

@@ -24,8 +24,7 @@ type Record struct {
 	Timestamp time.Time
 
 	// Partition and Offset are set when a record is read, and are then neither produced nor compared.
-	// Setting another Partition is the same as On. In a record that the test has built, 0 means any
-	// partition, so use On(0).
+	// Setting another Partition is the same as On, except that 0 means any partition.
 	Partition int32
 	Offset    int64
 
@@ -104,4 +103,6 @@ func publicRecords(records []*match.Record) []Record {
 }
 
 // namesPartition reports whether the test has chosen the record's partition.
-func (r Record) namesPartition() bool { return r.hasPartition || r.Partition != r.readFrom }
+func (r Record) namesPartition() bool {
+	return r.hasPartition || (r.Partition != 0 && r.Partition != r.readFrom)
+}

@@ -5,6 +5,7 @@ package fakekafka_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"runtime/debug"
@@ -183,6 +184,9 @@ func scaleRecords(s *scaling) {
 	s.once("OffsetAt", func() { _, err := t.OffsetAt(0, k.Now().Add(time.Second)); s.ok(err) })
 	s.once("Compact", func() { s.ok(t.Compact()) })
 	s.once("ApplyRetention", func() { s.ok(t.ApplyRetention()) })
+	purged := k.Topic("purged")
+	s.ok(purged.Create(1))
+	s.each("Produce+DeleteRecords", func(i int) { s.ok(errors.Join(purged.Produce(records[i]), purged.DeleteRecords(0, -1))) })
 }
 
 func scaleMembers(s *scaling, protocol fk.Protocol) {

@@ -43,6 +43,7 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 		"misspelled key":          {[]fk.Record{fk.KV("a", doc), fk.KV("a", doc)}, nil, fk.JSON(doc).WithKey("A"), "differs only in its key", new(fk.JSON(doc).WithKey("a"))},
 		"encoded key":             {[]fk.Record{fk.KV(prefix+"a", "x"), fk.KV(prefix+"a", "y")}, nil, fk.AnyRecord().WithKey("a"), "the key at partition 0 offset 0 looks encoded", nil},
 		"timestamp":               {[]fk.Record{fk.V("x").At(at), fk.V("x").At(at.Add(time.Second))}, nil, fk.V("x").At(at), "offset 1 is a duplicate except for its timestamp", new(fk.V("x").At(at).At(time.Time{}))},
+		"tracing header":          {[]fk.Record{fk.V("x").With("a", "b").With("trace", "1"), fk.V("x").With("a", "b").With("trace", "2")}, nil, fk.V("x").With("a", "b"), "offset 1 is a duplicate except for its other headers", new(fk.V("x").HasHeader("a", "b"))},
 		"encoded value":           {[]fk.Record{fk.V(prefix + doc), fk.V(prefix + doc)}, nil, fk.JSON(doc), "no schema registry reads it", nil},
 		"encoded value, and text": {[]fk.Record{fk.V(prefix + "x"), fk.V(prefix + "x")}, nil, fk.V("x"), "no schema registry reads it", nil},
 		"binary value":            {[]fk.Record{fk.V("\x08\x07"), fk.V("\x08\x07")}, nil, fk.JSON(doc), "looks binary", new(fk.V("\x08\x07"))},
@@ -53,6 +54,7 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 		"one record with a key":  {[]fk.Record{fk.KV("a", "x"), fk.KV("a", "y")}, nil, fk.V("x"), "", nil},
 		"one record without key": {[]fk.Record{fk.V("x"), fk.V("y")}, nil, fk.KV("a", "x"), "", nil},
 		"one at another time":    {[]fk.Record{fk.V("x").At(at.Add(time.Second)), fk.V("y")}, nil, fk.V("x").At(at), "", nil},
+		"one with more headers":  {[]fk.Record{fk.V("x").With("a", "b").With("trace", "1"), fk.V("x").With("a", "c")}, nil, fk.V("x").With("a", "b"), "", nil},
 		"one binary value":       {[]fk.Record{fk.V("\x08\x07")}, nil, fk.JSON(doc), "", nil},
 		"some rejected":          {[]fk.Record{fk.V("poison"), fk.V(prefix + `{"id":8}`)}, strip, fk.JSON(doc), "", nil},
 		"decoded":                {[]fk.Record{fk.V(prefix + doc)}, strip, fk.JSON(doc), "", nil},
@@ -150,6 +152,18 @@ func TestDeletionsBeforeTheTestDoNotCount(t *testing.T) {
 	out.RequireNoMore(t)
 	out.Produce(fk.V("x"))
 	out.RequireRecords(t, fk.AtMostOnce(fk.V("x")))
+}
+
+func TestDeletionOfARestoredRecordCounts(t *testing.T) {
+	t.Parallel()
+	options := []fk.Option{fk.DataDir(t.TempDir()), fk.Topic("out", 1), fk.MaxMemory(1 << 20)}
+	k, large := fk.Start(t, options...), fk.V(strings.Repeat("x", 17<<10))
+	k.Topic("out").Produce(large, large)
+	k.Close()
+
+	out := fk.Start(t, options...).Topic("out")
+	out.DeleteRecords(0, 1)
+	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted", func(tb testing.TB) { out.RequireRecords(tb, fk.AtMostOnce(large)) })
 }
 
 // startImpatient returns a cluster for assertions that wait for a transaction that never ends.

@@ -29,7 +29,7 @@ func TestPatternsThatDifferInAHeaderShareNoBucket(t *testing.T) {
 		require.NoError(t, e.compile(nil))
 		m := misses{patterns: e.Patterns}
 		m.relax()
-		for _, x := range []*index{newIndex(e.Patterns), m.anyKey, m.anyTime.index} {
+		for _, x := range []*index{newIndex(e.Patterns), m.anyKey, m.loose.index} {
 			require.Len(t, x.classes, n, name)
 			for _, b := range x.tables[dialects{}].shapes[0].buckets {
 				require.LessOrEqual(t, len(b.classes), 1, name)

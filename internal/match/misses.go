@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
+	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -22,8 +23,8 @@ type misses struct {
 
 	count int // of the records that match no pattern
 
-	anyTime   *pairing          // of all records, ignoring timestamps; nil if no pattern has one
-	otherTime string            // the location of its first duplicate
+	loose     *pairing          // of all records, ignoring timestamps and further headers; nil if no pattern excludes them
+	looseCopy string            // the location of its first duplicate
 	anyKey    *index            // the patterns without their keys
 	anyKeyOf  []*class          // by position in patterns; nil if it is not in anyKey
 	keyMisses map[keyMiss]int   // counts the records that differ only in their key
@@ -85,9 +86,9 @@ func (m *misses) observe(x *index, r *Record, matches bool) {
 		m.audience = r.audience
 		m.relax()
 	}
-	if m.anyTime != nil && m.otherTime == "" {
-		if isCopy, isListed := m.anyTime.add(r); isCopy && !isListed {
-			m.otherTime = r.location()
+	if m.loose != nil && m.looseCopy == "" {
+		if isCopy, isListed := m.loose.add(r); isCopy && !isListed {
+			m.looseCopy = r.location()
 		}
 	}
 	if matches {
@@ -171,28 +172,28 @@ func (m *misses) observeKey(c *class, r *Record) {
 	}
 }
 
-// relax builds anyTime and anyKey. It does not relax a pattern that accepts any value, because every
+// relax builds loose and anyKey. It does not relax a pattern that accepts any value, because every
 // record would resemble it, nor one with predicates, because they may rely on the other conditions.
 func (m *misses) relax() {
 	m.anyKey, m.anyKeyOf = newIndex(nil), make([]*class, len(m.patterns))
 	m.keyMisses, m.otherKey = map[keyMiss]int{}, map[*class]string{}
-	var timeless []Pattern
+	var loose []Pattern
 	for i, p := range m.patterns {
 		if p.Mode == AnyValue || len(p.Predicates) > 0 {
 			continue
 		}
-		if !p.Timestamp.IsZero() {
-			if timeless == nil {
-				timeless = slices.Clone(m.patterns)
+		if !p.Timestamp.IsZero() || p.Headers != nil {
+			if loose == nil {
+				loose = slices.Clone(m.patterns)
 			}
-			timeless[i].Timestamp = time.Time{}
+			loose[i].Timestamp, loose[i].Headers, loose[i].HasHeaders = time.Time{}, nil, slices.Concat(p.HasHeaders, p.Headers)
 		}
 		if !p.AnyKey {
 			m.anyKeyOf[i] = m.anyKey.add(p.withAnyKey())
 		}
 	}
-	if timeless != nil {
-		m.anyTime = &pairing{index: newIndex(timeless)}
+	if loose != nil {
+		m.loose = &pairing{index: newIndex(loose)}
 	}
 }
 
@@ -215,11 +216,20 @@ func (m *misses) why(p *pairing) string {
 			return fmt.Sprintf("the expected %s matches nothing, and %s", class.pattern, cause)
 		}
 	}
-	if m.otherTime == "" {
+	if m.looseCopy == "" {
 		return ""
 	}
-	return fmt.Sprintf("the record at %s is a duplicate except for its timestamp; if it is another event, expect it too; otherwise %s", m.otherTime,
-		m.audience.Pick("remove the timestamp of the expected record with At(time.Time{})", "omit the timestamp"))
+	var ignored, remedies []string
+	if slices.ContainsFunc(m.patterns, func(p Pattern) bool { return !p.Timestamp.IsZero() }) {
+		ignored = append(ignored, "its timestamp")
+		remedies = append(remedies, m.audience.Pick("remove the timestamp of the expected record with At(time.Time{})", "omit the timestamp"))
+	}
+	if slices.ContainsFunc(m.patterns, func(p Pattern) bool { return p.Headers != nil }) {
+		ignored = append(ignored, "its other headers")
+		remedies = append(remedies, m.audience.Pick("expect headers with HasHeader", "expect only some of the headers"))
+	}
+	return fmt.Sprintf("the record at %s is a duplicate except for %s; if it is another event, expect it too; otherwise %s", m.looseCopy,
+		strings.Join(ignored, " or "), strings.Join(remedies, ", and "))
 }
 
 func (m *misses) whyNoValue(p *Pattern) string {

@@ -54,8 +54,8 @@ func (s *Search) whyWithheld() string {
 		return ""
 	}
 	return fmt.Sprintf("the record at partition %d offset %d is %s, and may yet be committed; %s", r.Partition, r.Offset, r.Hidden,
-		s.topic.Audience.Pick("let the producer end the transaction, or call Transaction.Abort; Records returns what is committed now",
-			"let the producer end the transaction, or fast-forward past its transaction.timeout.ms; reading the records shows what is committed now"))
+		s.topic.Audience.Pick("let the producer end the transaction, or call Transaction.Abort; Records returns what precedes the transaction",
+			"let the producer end the transaction, or fast-forward past its transaction.timeout.ms; reading the records shows what precedes the transaction"))
 }
 
 // rulesOutCopies reports whether the last read of AtMostOnce has seen no duplicate, and has missed none.

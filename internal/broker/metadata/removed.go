@@ -73,19 +73,20 @@ func (p *Partition) beginRemoval() (keepCopies func()) {
 	if protocol.IsInternal(p.Topic) || p.store.roomForRemoved() < recordMemory {
 		return func() {}
 	}
-	start, segments := p.log.LogStart(), p.log.Segments()
+	start := p.log.LogStart()
+	batches := p.batchesFrom(start)
 	aborted := p.log.AbortedTransactions(start, p.log.End()) // the log forgets them with their records
 	return func() {
-		p.copyRemoved(segments, p.unknownOffsets(start, nil))
+		p.copyRemoved(batches, p.unknownOffsets(start, nil))
 		for _, t := range aborted {
 			p.removed.noteAborted(t)
 		}
 	}
 }
 
-// copyRemoved copies the records of the segments that have one of the lost offsets, until the cluster
+// copyRemoved copies the records of the batches that have one of the lost offsets, until the cluster
 // has no more room. The caller holds p.mu.
-func (p *Partition) copyRemoved(segments []partitionlog.Segment, lost []ledger.Span) {
+func (p *Partition) copyRemoved(batches iter.Seq[partitionlog.Batch], lost []ledger.Span) {
 	st := p.store
 	codecs := st.Codecs.Get().(*partitionlog.Codecs)
 	defer st.Codecs.Put(codecs)
@@ -116,7 +117,8 @@ func (p *Partition) copyRemoved(segments []partitionlog.Segment, lost []ledger.S
 		p.removed.records = append(p.removed.records, removedRecord{Record: cloneRecord(*r)})
 		return true
 	}})
-	for b := range batchesOf(segments) {
+	earlier := len(p.removed.records)
+	for b := range batches {
 		if !skipTo(b.BaseOffset()) {
 			break
 		}
@@ -124,15 +126,26 @@ func (p *Partition) copyRemoved(segments []partitionlog.Segment, lost []ledger.S
 			_, _ = partitionlog.DecodeBatch(nil, b, codecs) // an offset without a copy is reported as deleted
 		}
 	}
-	sorted.Func(p.removed.records, func(a, b removedRecord) int { return cmp.Compare(a.Offset, b.Offset) })
+	all := p.removed.records
+	if overlaps := 0 < earlier && earlier < len(all) && all[earlier].Offset < all[earlier-1].Offset; overlaps { // after compaction
+		sorted.Func(all, func(a, b removedRecord) int { return cmp.Compare(a.Offset, b.Offset) })
+	}
 }
 
-// batchesOf yields the batches of segments that the log may no longer have.
-func batchesOf(segments []partitionlog.Segment) iter.Seq[partitionlog.Batch] {
+// batchesFrom yields the log's present batches from an offset on, even after the log has removed them.
+// The caller holds p.mu.
+func (p *Partition) batchesFrom(offset int64) iter.Seq[partitionlog.Batch] {
 	const lengthAt, lengthEnd = 8, 12 // a batch begins with its base offset and the length of its rest
+	segments := p.log.Segments()
+	first := p.log.Read(partitionlog.ReadOptions{Offset: offset, Follower: true, CurrentLeaderEpoch: -1, LastFetchedEpoch: -1}).Start
 	return func(yield func(partitionlog.Batch) bool) {
 		for _, s := range segments {
 			from, _ := s.Extent()
+			if base := s.Info().Base; base < first.Segment {
+				continue
+			} else if base == first.Segment {
+				from = first.At
+			}
 			for _, data := range s.Bytes(from) {
 				for len(data) > 0 {
 					n := lengthEnd + int(binary.BigEndian.Uint32(data[lengthAt:]))

@@ -100,8 +100,10 @@ func (st *Store) restorePartitions(t *Topic, stored datadir.Topic) {
 		s.Epoch = max(was.Epoch, st.attach(p)) + 1 // lets clients detect records lost in a power failure
 		p.setState(&s)
 		p.Deliveries.Restore(p.log.End())
-		p.removed.from = p.log.End()
-		p.mayHaveGaps = t.Configs.CleanupPolicyCompact
+		p.removed.from, p.mayHaveGaps = p.log.LogStart(), t.Configs.CleanupPolicyCompact
+		if p.mayHaveGaps { // its earlier gaps cannot be told from later ones
+			p.removed.from = p.log.End()
+		}
 		if t.Internal { // otherwise many short runs would never trigger a compaction
 			st.boundCoordinatorLogs(int(p.log.Size()))
 		}

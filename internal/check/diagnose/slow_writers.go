@@ -39,6 +39,10 @@ func (c Cluster) slowWriters() Cause {
 
 // followsBatchTimeout reports whether the latest writes are one batch timeout apart, and continue.
 func followsBatchTimeout(writes []journal.RequestEntry) bool {
+	// One call sends a request for each partition.
+	writes = slices.CompactFunc(slices.Clone(writes), func(a, b journal.RequestEntry) bool {
+		return a.At.Sub(b.At).Abs() < clientprofile.WriterBatchTimeout/10
+	})
 	if len(writes) < minSlowWrites || time.Since(writes[len(writes)-1].At) > maxWriteGap {
 		return false
 	}

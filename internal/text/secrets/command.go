@@ -42,7 +42,7 @@ func (k Known) Hide(text string) string {
 	return text
 }
 
-func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' }
 
 const secretFlag = `(?i)--?(?:\w[\w.-]*)?` + secretName
 

@@ -11,7 +11,7 @@ import (
 const Hidden = "[hidden]"
 
 // secretName matches the end of the name of a setting, variable or flag whose value is a secret.
-const secretName = `(?:password|passwd|token|secret|(?:secret|api)[._-]?key)`
+const secretName = `(?:password|passwd|[._-](?:pass|pwd)|token|secret|(?:secret|api)[._-]?key)`
 
 // rules match a secret by the text around it. Their one group that matches is the secret.
 var rules = []*regexp.Regexp{
@@ -20,6 +20,8 @@ var rules = []*regexp.Regexp{
 	regexp.MustCompile(`(?:://|https?:[/\\]\b)(?:[^\s/:@]*:(\S+)|([^\s/]+))@`),
 	// USER:PASSWORD@HOST without a scheme. An image's digest and a Windows path do not match.
 	regexp.MustCompile(`(?:^|[\s"=,/])[^\s"=,/:]+:([^\s/\\]\S*)@(?:[\w.-]+|\[[\w:.%]+\])(?::\d{1,5}\b|["\s]|$)`),
+	// The data source name of Go's MySQL driver.
+	regexp.MustCompile(`[^\s"=:]+:(\S+)@(?:tcp|unix)\(`),
 	// A parameter of a URL, a Kafka setting, a JAAS option or a variable. Its value may be in quotes,
 	// which are escaped if the message quotes the whole input. Otherwise it ends at the next parameter.
 	regexp.MustCompile(`(?i)` + secretName + `=(?:"([^"\s][^"]*)"|\\"(.*?)\\"|'([^']+)'|((?:\\.|[^\s"])+?)(?:[&;][a-z][\w.-]*=|[';)]*(?:[\s"]|$)))`),

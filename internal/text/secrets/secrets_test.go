@@ -20,6 +20,8 @@ func TestHide(t *testing.T) {
 		`https://t0ken:@host/a`:                              `https://[hidden]@host/a`,
 		`/db?password=a&b&token=c&ssl=off`:                   `/db?password=[hidden]&token=[hidden]&ssl=off`,
 		`PGPASSWORD='a b' psql; API_KEY=c; run`:              `PGPASSWORD='[hidden]' psql; API_KEY=[hidden]; run`,
+		`root:pw@tcp(db:3306)/shop`:                          `root:[hidden]@tcp(db:3306)/shop`,
+		`MYSQL_PWD=pw PWD=/app BYPASS=1`:                     `MYSQL_PWD=[hidden] PWD=/app BYPASS=1`,
 		`password=$ecret`:                                    `password=[hidden]`,
 	} {
 		require.Equal(t, want, Hide(text))
@@ -42,6 +44,7 @@ func TestHideCommand(t *testing.T) {
 	for _, c := range [][2][]string{
 		{{"worker", "-login", "alice:horse-7", "-p", "horse", "horses"}, {"worker", "-login", "alice:[hidden]", "-p", "[hidden]", "horses"}},
 		{{"worker", "--db-password", "a b", "--token=c d", "-topic", "in"}, {"worker", "--db-password", "[hidden]", "--token=[hidden]", "-topic", "in"}},
+		{{"horse_worker.py", "--db-pass", "pw"}, {"horse_worker.py", "--db-pass", "[hidden]"}},
 		{{"mysql", "-plong-horse"}, {"mysql", "-p[hidden]"}},
 		{{"sh", "-c", "psql 'host=db passwd=pw'"}, {"sh", "-c", "psql 'host=db passwd=[hidden]'"}},
 		{{"psql", "--no-password", "-c", "select 1"}, {"psql", "--no-password", "-c", "select 1"}},

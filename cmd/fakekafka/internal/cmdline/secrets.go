@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 	"github.com/fakekafka/fakekafka/internal/text/secrets"
 )
 
@@ -51,6 +52,9 @@ func (f *Flags) Secrets(spec clusterspec.Spec) secrets.Known {
 	for _, g := range f.Given {
 		_, secret := g.CutSecret()
 		values = append(values, secret)
+		if module, err := jaas.ParseConfig(secret); err == nil {
+			values = slices.AppendSeq(append(values, module.Options["password"]), maps.Values(module.Users()))
+		}
 	}
 	return secrets.NewKnown(values...)
 }

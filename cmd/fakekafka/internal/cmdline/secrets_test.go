@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 )
 
 func TestCutSecret(t *testing.T) {
@@ -22,4 +24,10 @@ func TestCutSecret(t *testing.T) {
 		public, secret := Given{Name: c.flag, Value: c.public + c.secret}.CutSecret()
 		require.Equal(t, [2]string{c.public, c.secret}, [2]string{public, secret})
 	}
+}
+
+func TestSecretsIncludeThePasswordsOfALoginModule(t *testing.T) {
+	t.Parallel()
+	f := Flags{Given: []Given{{Name: "config", Value: `listener.name.a.plain.sasl.jaas.config=Module required password="own" user_alice="horse";`}}}
+	require.Equal(t, "alice [hidden] [hidden]", f.Secrets(clusterspec.Spec{}).Hide("alice horse own"))
 }

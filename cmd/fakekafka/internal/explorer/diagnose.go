@@ -19,7 +19,7 @@ import (
 func (r *run) notStarted(how string) error {
 	first := r.workers[0]
 	if err := first.Err(); err != nil && r.exited() { // the supervisor retries all other errors
-		return fmt.Errorf("cannot run the worker: %w", err)
+		return r.cannotRun(err)
 	}
 	if r.k.Requests(fakekafka.AnyAPI).From(first.Process().Name()).Count() > 0 {
 		hint := r.inputHint()

@@ -120,6 +120,11 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	return result, err
 }
 
+// cannotRun hides secrets, because a misplaced quote makes the whole command the program's name.
+func (c *Config) cannotRun(err error) error {
+	return fmt.Errorf("cannot run the worker: %s", c.Secrets.HideArgument(err.Error()))
+}
+
 func (c *Config) validate() error {
 	for _, arg := range c.Command {
 		for _, m := range placeholder.FindAllStringSubmatch(arg, -1) {
@@ -133,7 +138,7 @@ func (c *Config) validate() error {
 		return nil
 	}
 	if _, err := program.LookPath(c.Command[0]); err != nil {
-		return fmt.Errorf("cannot run the worker: %w", err)
+		return c.cannotRun(err)
 	}
 	return nil
 }
