@@ -25,7 +25,7 @@ func TestUnreadSaramaChannelIsNamed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			k := fakekafka.Start(t, fakekafka.Topic("ticks", 1))
+			k := fakekafka.Start(t, fakekafka.Topic("ticks", 1), fakekafka.RestartOnError()) // Close returns the unread error
 			if c.fails {
 				k.On(fakekafka.Produce).Fail(fakekafka.InvalidRecord)
 			}
