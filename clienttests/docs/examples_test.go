@@ -186,7 +186,7 @@ var examples = []example{
 				write(f.client())
 			}
 		},
-		broken: []breakage{{name: "writes outside the transaction", bug: noTransaction, want: `wanted no more records in topic receipts, read committed; got 1`}},
+		broken: []breakage{{name: "writes outside the transaction", bug: noTransaction, want: `wanted no more records in topic receipts; got 1`}},
 	},
 	{
 		page: "storage.md", contains: "first.Close",
