@@ -187,7 +187,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p.link.Supervise(previous, process.Supervision{
 		Scope:      a.k.core.Prefix,
 		Running:    a.s.Running,
-		Finished:   func() bool { return a.s.Ends().IsFinished },
+		Finished:   a.s.EndedUnasked,
 		Restarts:   a.restarts.Load(),
 		StartLimit: a.k.core.Options.ReactionLimit(),
 	})
@@ -245,6 +245,11 @@ func (a *App) fail(err error) {
 	if advice := k.adviceOnError(err); advice != "" {
 		err = fmt.Errorf("%w\n    %s", err, advice)
 	}
+	defer func() {
+		if !k.ended.Load() {
+			_ = recover() // Ginkgo records the failure and then panics, which would end the whole suite here
+		}
+	}()
 	k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
 }
 

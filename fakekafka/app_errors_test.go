@@ -173,6 +173,19 @@ func TestProcessErrorEndsTheAwaitCalls(t *testing.T) {
 	})
 }
 
+// panicsInError is like Ginkgo's TB.
+type panicsInError struct{ *faketb.TB }
+
+func (tb panicsInError) Error(args ...any) { tb.TB.Error(args...); panic("the spec has failed") }
+
+func TestErrorOfAProcessSurvivesAFrameworkThatPanics(t *testing.T) {
+	t.Parallel()
+	tb := faketb.New(t)
+	app := fk.Start(panicsInError{tb}).Go("worker", returning(errDiskFull))
+	require.Error(t, app.Exited(t.Context()))
+	require.Contains(t, tb.End(), "disk full")
+}
+
 func TestFailedJobHasNotExited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -77,14 +77,35 @@ func TestCancelOfACommandsContextStopsItsChild(t *testing.T) {
 	}
 }
 
-func TestCommandWhoseContextIsCanceledCannotStart(t *testing.T) {
+func TestCommandWhoseContextIsCanceledBeforeItsStart(t *testing.T) {
 	t.Parallel()
 	tb := faketb.New(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	app := fk.Start(tb, fk.RestartOnError()).Exec("worker", func(*fk.Process) *exec.Cmd { return exec.CommandContext(ctx, "true") })
+	k := fk.Start(tb, fk.RestartOnError(), fk.Topic("orders", 1))
+	app := k.Exec("worker", func(*fk.Process) *exec.Cmd { return exec.CommandContext(ctx, "true") })
+	app.AwaitExit(t)
+	require.False(t, tb.Failed(), "the test may have stopped it on purpose")
+	k.Topic("orders").Produce(fk.V("a"))
+	require.Regexp(t, `(?s)has never connected.*the context of its command was canceled`, timeoutMessage(t, k.Idle))
+
+	app.Restart()
 	require.Error(t, app.Exited(t.Context()))
-	require.Contains(t, tb.End(), "the context of the command was canceled before its start")
+	require.Contains(t, tb.End(), "the context of the command was canceled before its restart")
+}
+
+func TestCancelOfACommandKeepsItsPipes(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", "-c", `trap 'echo stopped; exit 0' TERM; echo ready; while :; do sleep 0.02; done`)
+	output, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	app := fk.Start(t).Exec("worker", func(*fk.Process) *exec.Cmd { return cmd })
+	_, err = output.Read(make([]byte, 1))
+	require.NoError(t, err)
+	cancel()
+	app.AwaitExit(t)
 }
 
 func TestStartOfACommandAtTheEndOfTheTest(t *testing.T) {

@@ -97,6 +97,12 @@ func TestUnconnectedInstanceFailsAwaitIdleOnlyWithInput(t *testing.T) {
 			app.Stop()
 			k.Go("job", func(context.Context, *fk.Process) error { return nil })
 		}, true},
+		"another has exited, and the test has stopped it": {func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Stop()
+			job := k.Go("job", returning(nil))
+			job.AwaitExit(t)
+			job.Stop()
+		}, false},
 		"another has connected and exited": {func(t *testing.T, k *fk.Cluster, app *fk.App) {
 			app.Stop()
 			k.Go("job", func(_ context.Context, p *fk.Process) error {

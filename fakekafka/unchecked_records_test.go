@@ -166,6 +166,22 @@ func TestDeletionOfARestoredRecordCounts(t *testing.T) {
 	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted", func(tb testing.TB) { out.RequireRecords(tb, fk.AtMostOnce(large)) })
 }
 
+func TestRecordsThatDoNotFitAtTheStartDoNotCount(t *testing.T) {
+	t.Parallel()
+	options := []fk.Option{fk.DataDir(t.TempDir()), fk.Topic("out", 1)}
+	k := fk.Start(t, options...)
+	for range 40 {
+		k.Topic("out").Produce(fk.V(strings.Repeat("x", 64<<10)))
+	}
+	k.Close()
+
+	out := fk.Start(t, append(options, fk.MaxMemory(1<<20))...).Topic("out")
+	left := len(out.Records())
+	require.Less(t, left, 40)
+	out.AwaitCount(t, left)
+	out.RequireNoMore(t)
+}
+
 // startImpatient returns a cluster for assertions that wait for a transaction that never ends.
 func startImpatient(t *testing.T) *fk.Cluster {
 	return fk.Start(t, fk.Topic("out", 1), fk.WaitLimit(10*time.Millisecond))

@@ -131,4 +131,9 @@ func (st *Store) LimitRestored() {
 	if st.memory.limit > 0 && st.makeRoom(dropped) {
 		debug.FreeOSMemory() // an idle broker would keep the memory for minutes
 	}
+	st.EachPartition(func(p *Partition) { // assertions do not count what was removed before the start
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.removed.from = max(p.removed.from, p.log.LogStart())
+	})
 }

@@ -59,10 +59,11 @@ type snapshot struct {
 func (reg *Registry) snapshot() snapshot {
 	s := snapshot{processes: make([]state, 0, len(reg.latest)), isBlocked: reg.blockedProcesses()}
 	for owner, l := range reg.latest {
+		phase := l.phase()
 		s.processes = append(s.processes, state{
 			startup: &l.startup, owner: owner,
-			phase: l.phase(), hasBegun: l.hasBegun(), isStopping: owner.IsStopping(),
-			finishedUnconnected: l.finishedUnconnected(),
+			phase: phase, hasBegun: l.hasBegun(), isStopping: owner.IsStopping(),
+			finishedUnconnected: phase == ended && l.finishedUnconnected(),
 		})
 	}
 	return s

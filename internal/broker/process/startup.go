@@ -14,7 +14,7 @@ type Supervision struct {
 	Scope string // the prefix of its scope's names
 	// Running reports whether the application runs or will be restarted.
 	Running func() bool
-	// Finished reports whether the application has ended by itself, without an error. It may be nil.
+	// Finished reports whether the application has ended without an error, a stop or a crash. It may be nil.
 	Finished func() bool
 	// Restarts counts how often the test has restarted it.
 	Restarts int64
@@ -81,10 +81,11 @@ func (l *Link) Ended() {
 	l.reg.Loop.Notify()
 }
 
-// finishedUnconnected reports whether the application has finished without ever connecting, as a program
-// does that only prints its usage. The registry keeps it for Unstarted until its test ends.
+// finishedUnconnected reports whether the application has finished without ever connecting and logging in,
+// as a program does that only prints its usage. The registry keeps it for Unstarted until its test ends.
 func (l *Link) finishedUnconnected() bool {
-	return l.Finished != nil && l.Finished() && !l.connectedBefore && !l.HasConnected()
+	wasServed := l.connectedBefore || l.owner.ServedAt.Load() != 0
+	return !wasServed && l.Finished != nil && l.Finished() && l.owner.Cleanup.Err() == nil
 }
 
 // groups returns the groups that the next incarnation is expected to join.

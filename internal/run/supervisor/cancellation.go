@@ -31,7 +31,9 @@ func isCancellation(err error) bool {
 		names = strings.Contains
 	}
 	isOther := func(part string) bool {
-		part, _, _ = strings.Cut(part, ", last err: ") // franz-go adds the error that it was retrying
+		if strings.Contains(part, "context canceled, last err: ") { // franz-go adds the error that it was retrying
+			return false
+		}
 		part = strings.TrimRight(part, `)]}"'. `)
 		return !slices.ContainsFunc(cancellationTexts, func(text string) bool { return names(part, text) })
 	}

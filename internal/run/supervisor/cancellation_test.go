@@ -78,6 +78,7 @@ func TestIsCancellation(t *testing.T) {
 		fmt.Errorf("consume: %w, close: %w", ctx.Err(), failure):                         false,
 		fmt.Errorf("%w, last err: %w", ctx.Err(), errors.New("CONCURRENT_TRANSACTIONS")): true,
 		fmt.Errorf("%w, last err: %w", errors.New("records have timed out"), failure):    false,
+		fmt.Errorf("gave up, last err: %v", ctx.Err()):                                   true,
 		opaque{failure}: false,
 		fmt.Errorf("%w: %w", errors.New("polling"), ctx.Err()):       true,
 		fmt.Errorf("%v", []fetchError{{"", -1, ctx.Err()}}):          true,

@@ -17,7 +17,7 @@ func (e startError) Unwrap() error { return e.error }
 
 var (
 	errNilCommand      = errors.New("the command is nil")
-	errCanceledCommand = errors.New("the context of the command was canceled before its start; give it a live context, or use exec.Command")
+	errCanceledCommand = errors.New("the context of the command was canceled before its restart; give each command a new context, or use exec.Command")
 )
 
 // RunCommand runs a child process as the work of the incarnation, and returns when the child's whole
@@ -45,7 +45,9 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if err != nil {
 		streams.finish()
 		if errors.Is(err, context.Canceled) {
-			if ctx.Err() != nil || in.cfg.Ending() {
+			// The first start runs at the same time as the test, which may cancel the context at once.
+			if in.Number == 1 || ctx.Err() != nil || in.cfg.Ending() {
+				in.stopByContext()
 				return nil
 			}
 			err = errCanceledCommand

@@ -179,15 +179,7 @@ func TestCtrlCEndsTheChildren(t *testing.T) {
 	require.Equal(t, "ready\n", string(out))
 }
 
-func TestCallOfCancelStartsNoSecondChild(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), self("").Path, "-test.list=CallOfCancel")
-	r, w, err := os.Pipe()
-	require.NoError(t, err)
-	defer r.Close()
-	cmd.Stdout, cmd.Cancel = w, func() error { return io.EOF }
-	stopAtCancel(cmd, nil)
-	require.Equal(t, io.EOF, cmd.Cancel())
-	w.Close()
-	output, _ := io.ReadAll(r)
-	require.Empty(t, output)
+func TestContextOfACommand(t *testing.T) {
+	require.Same(t, t.Context(), contextOf(exec.CommandContext(t.Context(), "worker")))
+	require.Nil(t, contextOf(exec.Command("worker")))
 }

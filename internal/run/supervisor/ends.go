@@ -27,6 +27,15 @@ func (s *Supervisor) Ends() Ends {
 	return ends
 }
 
+// EndedUnasked reports whether the application has ended without an error, a stop or a crash. It has
+// then finished, or the context of its command has stopped it.
+func (s *Supervisor) EndedUnasked() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	cause := context.Cause(s.term.ctx)
+	return cause == errContextCanceled || (cause == nil && s.ends.IsFinished)
+}
+
 // noteFailure records an error for Err and Ends.
 func (s *Supervisor) noteFailure(err error, isFinal bool) {
 	text := err.Error()
