@@ -118,6 +118,29 @@ func TestWaitCoversAProcessThatStartsAsAMemberDid(t *testing.T) {
 	}
 }
 
+// A client produces and joins concurrently, so two instances of a service can do that in either order.
+func TestWaitCoversAProcessThatProducesBeforeItJoinsAnotherGroup(t *testing.T) {
+	r := overTCP(t)
+	joined := make(chan struct{})
+	produce := func(ctx context.Context, p *fk.Process) {
+		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()))
+		defer cl.Close()
+		cl.ProduceSync(ctx, &kgo.Record{Topic: "receipts"})
+	}
+	r.startSlowly("a", func(ctx context.Context, p *fk.Process) {
+		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.ConsumerGroup("audit"), kgo.ConsumeTopics("refunds"),
+			kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { close(joined) }))
+		context.AfterFunc(ctx, cl.Close)
+		<-joined
+		produce(ctx, p)
+	})
+	r.g.AwaitFetching(t)
+	started := time.Now()
+	r.startSlowly("b", produce)
+	r.g.AwaitLag(t, 0)
+	r.requireCovered(started, r.hasMember("b"))
+}
+
 func TestWaitPassesWithoutAProcessThatNeverJoins(t *testing.T) {
 	r := overTCP(t)
 	// A real client's next request could be unread when a short wait ends.

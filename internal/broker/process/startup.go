@@ -36,9 +36,9 @@ type startup struct {
 	started       time.Time // when the test last started the application
 	disregardedBy []string  // the groups whose waits no longer expect it to join
 	neverJoins    []string  // see ExpectNoJoin
-	workedFirst   bool      // it produced or fetched before it joined its first group
 
-	firstJoins map[string]firstJoin // by group
+	firstJoins  map[string]firstJoin // by group
+	workedFirst map[string]bool      // by group: it produced or fetched before it first joined that group
 
 	connectedBefore bool // a client has connected to an earlier incarnation
 }
@@ -48,7 +48,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 	reg := l.reg
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	l.startup = startup{Supervision: s, joined: map[string]bool{}, started: time.Now()}
+	l.startup = startup{Supervision: s, joined: map[string]bool{}, workedFirst: map[string]bool{}, started: time.Now()}
 	if previous != nil {
 		// An application that keeps failing must not delay every wait.
 		if s.Restarts == previous.Restarts {
