@@ -60,6 +60,10 @@ type library struct {
 	racks           bool // it can read from the replica in its rack
 	seeks           bool // its clients implement seeker
 	pauses          bool // its clients implement pauser
+	// leasesReplica means that it returns from its rack's replica to the leader after each interval of its
+	// metadata refresh. On a busy machine, a short interval keeps it from fetching all partitions at once.
+	// With a rack it therefore has its default of 10 minutes, and does not notice changes to topics.
+	leasesReplica bool
 	// readsPartialBatches means that it delivers the whole records of a batch that a response cuts off,
 	// unless the batch is compressed.
 	readsPartialBatches bool

@@ -21,6 +21,7 @@ var saramaLibrary = library{
 		cooperative: {{"cooperative-sticky"}},
 	},
 	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true, pauses: true, racks: true,
+	leasesReplica: true,
 }
 
 var saramaStrategies = map[string]func() sarama.BalanceStrategy{
@@ -45,11 +46,9 @@ func startSarama(c clientConfig) (client, error) {
 	conf.ClientID, conf.Version = c.clientID, sarama.V3_6_0_0
 	conf.Net.Proxy.Enable, conf.Net.Proxy.Dialer = true, saramaDialer(c)
 	conf.Net.ReadTimeout = sessionTimeout
-	conf.Metadata.RefreshFrequency, conf.Metadata.Retry.Backoff = metadataAge, backoff
-	// sarama returns to the leader after each interval. If a busy machine needs longer than that to
-	// connect to the replica, the client never fetches.
-	if c.rack != "" {
-		conf.Metadata.RefreshFrequency = 30 * metadataAge
+	conf.Metadata.Retry.Backoff = backoff
+	if c.rack == "" { // see library.leasesReplica
+		conf.Metadata.RefreshFrequency = metadataAge
 	}
 	// Every request waits for the fetch on the same connection.
 	conf.Consumer.MaxWaitTime, conf.Consumer.Retry.Backoff = 15*time.Millisecond, backoff

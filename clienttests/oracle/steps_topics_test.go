@@ -44,8 +44,9 @@ func (w *world) notifyApplications(topic string, exists bool) {
 
 // rebalanceIfUnnoticed starts a rebalance if the group's leader may never notice a change to a topic.
 func (w *world) rebalanceIfUnnoticed(topic string) {
+	neverRefreshes := w.lib.leasesReplica && w.rack != ""
 	unaware := func(m *member) bool {
-		return w.lib.watchesOwnTopics && !m.subscribes(topic) || w.lib.forgetsToLead && m.static && m.incarnations > 1
+		return neverRefreshes || w.lib.watchesOwnTopics && !m.subscribes(topic) || w.lib.forgetsToLead && m.static && m.incarnations > 1
 	}
 	if w.isRead(topic) && !w.anyMember(isKIP848) && w.anyMember(unaware) {
 		w.do(nil, "rebalance")
