@@ -15,6 +15,9 @@ var (
 	skipText      = regexp.MustCompile(`(\w+-\d+) is fetched .* offsets? (\d[-\d, ]*), and`)
 	commitText    = regexp.MustCompile(`committed (\w+-\d+ at offset \d+)`)
 	partitionText = regexp.MustCompile(`\b[a-e]\d*-\d+\b`)
+	// librdkafka can go on fetching a partition that it has lost. If the partition returns and the client's
+	// real position is the same, no request shows that it has found it.
+	leftoverText = regexp.MustCompile(`offsets? (\d[-\d, ]*) of (\w+-\d+) may be skipped; .* while it did not own the partition`)
 )
 
 // eventually repeats a comparison until it finds no difference. The brokers see a client's request
@@ -43,18 +46,22 @@ func (w *world) checkFindings() {
 }
 
 // compareLosses requires that each reported record was lost, and that each lost record is reported.
-// For a record that was sent, it also accepts "cannot check" or a finding about the same jump.
+// For a record that was sent, it also accepts "cannot check" or a finding about the same jump. For any
+// other, "cannot check" must name the record, and have the cause that leftoverText describes.
 func (r *report) compareLosses() {
 	w := r.w
 	var v verdicts
 	w.rec.locked(func() { v = w.rec.verdicts() })
 	texts := w.g.Skipped()
-	var listed []string
+	var listed, provisional []string
 	doubted := map[string]bool{}
 	for _, text := range texts {
 		if doubtText.MatchString(text) {
 			doubted[partitionText.FindString(text)] = true
 			r.judgeSkipDoubt(text, v)
+			if m := leftoverText.FindStringSubmatch(text); m != nil && w.lib == &confluentLibrary {
+				provisional = append(provisional, w.positions(m[2], m[1])...)
+			}
 		} else {
 			listed = append(listed, w.skippedPositions(text)...)
 		}
@@ -69,7 +76,7 @@ func (r *report) compareLosses() {
 	for _, l := range v.losses {
 		at, sent := position(l.partition, l.offset), len(l.sentIn) > 0
 		sent = sent || l.restored // the new cluster cannot know
-		want.add(at, !sent && !l.exempt)
+		want.add(at, !sent && !l.exempt && !slices.Contains(provisional, at))
 		switch {
 		case l.exempt:
 		case !sent:
