@@ -141,6 +141,27 @@ func TestWaitCoversAProcessThatProducesBeforeItJoinsAnotherGroup(t *testing.T) {
 	r.requireCovered(started, r.hasMember("b"))
 }
 
+// A wait that lasts longer can hide a commit that precedes its result.
+func TestWaitIgnoresAProducerIfMembersHaveOnlyFetchedForAnotherGroup(t *testing.T) {
+	r := overTCP(t)
+	r.k.Topic("refunds").Produce(fk.V("refund"))
+	r.startSlowly("a", func(ctx context.Context, p *fk.Process) {
+		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.ConsumerGroup("audit"), kgo.ConsumeTopics("refunds"))
+		context.AfterFunc(ctx, cl.Close)
+		cl.PollFetches(ctx)
+	})
+	r.g.AwaitFetching(t)
+	r.k.Go("producer", func(ctx context.Context, p *fk.Process) error {
+		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()))
+		defer cl.Close()
+		cl.ProduceSync(ctx, &kgo.Record{Topic: "receipts"})
+		return idle(ctx, p)
+	})
+	r.k.Topic("receipts").AwaitCount(t, 1)
+	r.g.AwaitLag(t, 0)
+	require.NotContains(t, r.g.Timeline(), `process "producer" has not joined`)
+}
+
 func TestWaitPassesWithoutAProcessThatNeverJoins(t *testing.T) {
 	r := overTCP(t)
 	// A real client's next request could be unread when a short wait ends.

@@ -15,6 +15,7 @@ func (l *Link) Stopped() {
 	}
 	l.expected, l.joined, l.overdue = nil, map[string]bool{}, true
 	l.owner.Working.Store(false)
+	l.owner.Produced.Store(false)
 	l.reg.mu.Unlock()
 	l.reg.Loop.Notify()
 }

@@ -179,7 +179,7 @@ func (p state) isNewTo(group string) bool {
 // memberStarts describes how the processes that have joined one group have started.
 type memberStarts struct {
 	byGroup     map[string][]*startup // those that have also joined another group
-	workedFirst bool                  // one of them produced or fetched before it joined this group
+	workedFirst bool                  // one of them produced before it joined this group, or fetched before it joined any
 }
 
 func (s snapshot) memberStarts(group string) *memberStarts {
@@ -188,7 +188,7 @@ func (s snapshot) memberStarts(group string) *memberStarts {
 		if !p.joined[group] {
 			continue
 		}
-		m.workedFirst = m.workedFirst || p.workedFirst[group]
+		m.workedFirst = m.workedFirst || p.workedFirst || p.producedFirst[group]
 		for other := range p.joined {
 			if other != group {
 				m.byGroup[other] = append(m.byGroup[other], p.startup)

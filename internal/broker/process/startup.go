@@ -36,9 +36,10 @@ type startup struct {
 	started       time.Time // when the test last started the application
 	disregardedBy []string  // the groups whose waits no longer expect it to join
 	neverJoins    []string  // see ExpectNoJoin
+	workedFirst   bool      // it produced or fetched before it joined its first group
 
-	firstJoins  map[string]firstJoin // by group
-	workedFirst map[string]bool      // by group: it produced or fetched before it first joined that group
+	firstJoins    map[string]firstJoin // by group
+	producedFirst map[string]bool      // by group: it produced before it first joined that group
 
 	connectedBefore bool // a client has connected to an earlier incarnation
 }
@@ -48,7 +49,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 	reg := l.reg
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	l.startup = startup{Supervision: s, joined: map[string]bool{}, workedFirst: map[string]bool{}, started: time.Now()}
+	l.startup = startup{Supervision: s, joined: map[string]bool{}, producedFirst: map[string]bool{}, started: time.Now()}
 	if previous != nil {
 		// An application that keeps failing must not delay every wait.
 		if s.Restarts == previous.Restarts {
@@ -111,6 +112,9 @@ func noteWork(r *transport.Request) {
 	}
 	if (r.Key == wire.Produce || r.Key == wire.Fetch) && !o.Working.Load() {
 		o.Working.Store(true)
+	}
+	if r.Key == wire.Produce && !o.Produced.Load() {
+		o.Produced.Store(true)
 	}
 }
 

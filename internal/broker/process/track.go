@@ -51,8 +51,11 @@ func (reg *Registry) joined(r *transport.Request, id *string, code int16) {
 	group := wire.GroupOf(r.Body)
 	reg.members[memberKey{group, *id}] = member{originOf(r.Session.Owner), r.SentClientID}
 	if l := reg.latest[r.Session.Owner]; l != nil && code == 0 {
+		if len(l.joined) == 0 { // a later fetch belongs to this group
+			l.workedFirst = l.owner.Working.Load()
+		}
 		if !l.joined[group] {
-			l.workedFirst[group] = l.owner.Working.Load()
+			l.producedFirst[group] = l.owner.Produced.Load()
 		}
 		l.joined[group] = true
 		l.outcomes.note(group, true)

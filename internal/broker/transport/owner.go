@@ -22,6 +22,8 @@ type Owner struct {
 	ServedAt atomic.Int64
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool
+	// Produced is set once the process has produced.
+	Produced atomic.Bool
 	// IdledOut counts the connections that the brokers have closed after connections.max.idle.ms.
 	IdledOut atomic.Int64
 	// ToldToStop reports whether the test is stopping or restarting the process. It does not block.
