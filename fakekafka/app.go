@@ -38,7 +38,6 @@ type App struct {
 
 	endedWaits atomic.Bool // it has failed the test, and ended its Await calls
 	cleaningUp atomic.Bool // its test has ended, or has called Close
-	closing    atomic.Bool // its test has called Close
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns nil, it is finished.

@@ -70,7 +70,7 @@ func (a *App) explainStop(stop func() error) error {
 	if err != nil && wasCanceled {
 		err = fmt.Errorf("%w; the cancel of its command's context only asks it to stop: to kill the child, use Crash", err)
 	}
-	if err != nil && a.closing.Load() {
+	if err != nil && a.k.closing.Load() {
 		err = fmt.Errorf("%w; Close stops the processes: to skip that, call Crash first", err)
 	}
 	if err != nil && paused {

@@ -50,9 +50,9 @@ func (k *Cluster) withScopes() []*Cluster {
 func endInstances(tests []*Cluster) {
 	var all []*App
 	for _, k := range tests {
+		k.closing.Store(true)
 		for _, a := range concurrent.Values(&k.apps.ofTest) {
 			a.cleaningUp.Store(true)
-			a.closing.Store(true)
 			all = append(all, a)
 		}
 	}

@@ -109,7 +109,7 @@ func TestCloseReportsAHoldThatStillBlocks(t *testing.T) {
 				require.Empty(t, failures)
 				return
 			}
-			require.Contains(t, failures, "still holds")
+			require.Regexp(t, "still holds: .* call Crash or the brokers' Kill first", failures)
 			require.NotContains(t, failures, "stuck")
 		})
 	}

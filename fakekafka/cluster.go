@@ -44,6 +44,7 @@ type Cluster struct {
 	topics        topicState
 	skipped       *skippedTime // by FastForward
 	joined        atomic.Int64 // scripted members so far
+	closing       atomic.Bool  // Close has begun to end its holds and processes
 	aborting      atomic.Bool  // Close is crashing the processes that still run
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 

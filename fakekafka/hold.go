@@ -118,5 +118,9 @@ func (k *Cluster) blockedBy(h *Hold) (blocked bool, what string) {
 
 // unreleasedText describes a hold that blocks something when its test ends.
 func (h *Hold) unreleasedText(what string) string {
-	return fmt.Sprintf("at the end of the test %s still holds: %s. %s it", h.Name(), what, h.k.pick("Release", "Remove"))
+	text := fmt.Sprintf("at the end of the test %s still holds: %s. %s it", h.Name(), what, h.k.pick("Release", "Remove"))
+	if h.k.closing.Load() {
+		text += "; Close lets a held request through: to cut it off, call Crash or the brokers' Kill first"
+	}
+	return text
 }

@@ -171,6 +171,12 @@ func TestPartitionField(t *testing.T) {
 	}
 	topic.RequireRecords(t, fk.InOrder(fk.Record{Value: read.Value, Partition: 2}))
 
+	tb := faketb.New(t)
+	small := fk.Start(tb, fk.Topic("o", 1)).Topic("o")
+	require.ErrorContains(t, small.Produce(fk.Record{Partition: 3}), "no partition 3; it has 1; the record's Partition field chooses it, so leave that 0")
+	require.NotContains(t, small.Produce(fk.Record{}.On(3)).Error(), "Partition field")
+	tb.End()
+
 	// A record that was read brings no partition with it.
 	k.Topic("copy").Produce(read, read)
 	k.Topic("copy").RequireRecords(t, fk.InOrder(read, read.At(time.Time{})))

@@ -185,9 +185,8 @@ func (l *loader) commit() error {
 		return write()
 	}
 	isLifted, err := t.k.core.KeepRecords(t.name, write)
-	if isLifted && l.expired > 0 && t.k.tb != nil { // it explains a test that waits for their deletion
-		t.k.hint(fmt.Sprintf("Load has set retention.ms=-1 on topic %q to keep %s; to test retention, set retention.ms on the topic",
-			t.name, count(l.expired, "old record")))
+	if isLifted && t.k.tb != nil { // it explains a test that waits for their deletion
+		t.k.hint(fmt.Sprintf("Load has set retention.ms=-1 on topic %q, because the file has timestamps; to test retention, set retention.ms on the topic", t.name))
 	}
 	return err
 }

@@ -63,14 +63,17 @@ func TestFailedLoadKeepsTheRetention(t *testing.T) {
 
 func TestLoadSaysHowToTestRetention(t *testing.T) {
 	t.Parallel()
-	log := faketb.New(t)
-	topic := fk.Start(log, fk.Topic("t", 1)).Topic("t")
-	topic.Load(strings.NewReader(oldSeed))
-	require.Len(t, log.Logs(), 1)
-	require.Contains(t, log.Logs()[0], "to test retention, set retention.ms on the topic")
+	for _, seed := range []string{oldSeed, fmt.Sprintf(`{"value": "v", "timestamp": %d}`, time.Now().UnixMilli())} {
+		log := faketb.New(t)
+		k := fk.Start(log, fk.Topic("t", 1))
+		topic := k.Topic("t")
+		topic.Load(strings.NewReader(seed))
+		require.Len(t, log.Logs(), 1)
+		require.Contains(t, log.Logs()[0], "to test retention, set retention.ms on the topic")
 
-	topic.SetConfig("retention.ms", "604800000")
-	topic.ApplyRetention()
-	require.Empty(t, topic.Records())
-	require.Empty(t, log.End())
+		topic.SetConfig("retention.ms", "604800000")
+		k.FastForward(8 * 24 * time.Hour)
+		require.Empty(t, topic.Records())
+		require.Empty(t, log.End())
+	}
 }

@@ -73,7 +73,10 @@ func (t *TopicHandle) produce(records []Record) (err error) {
 			turns = (turns + 1) % n
 		}
 		if p < 0 || p >= n {
-			if err := t.k.core.Backend.CheckPartition(t.name, p); err != nil {
+			switch err := t.k.core.Backend.CheckPartition(t.name, p); {
+			case err != nil && !r.hasPartition:
+				return fmt.Errorf("%w; the record's Partition field chooses it, so leave that 0 to accept any", err)
+			case err != nil:
 				return err
 			}
 		}
