@@ -73,6 +73,18 @@ func TestCrashThatLeavesAConsumerWithoutAGroupConnected(t *testing.T) {
 	require.Empty(t, unconnectedProcesses(neighbor))
 }
 
+func TestCrashThatLeavesAShareConsumerOutsideItsScopeConnected(t *testing.T) {
+	t.Parallel()
+	tb := faketb.New(t)
+	k := fk.Start(t).Scope(tb, fk.Topic("orders", 1))
+	app := startService(k)
+	client := dialRaw(t, k, "worker")
+	client.Do(metadataOf(k.Name("orders")))
+	client.Do(&kmsg.ShareFetchRequest{Version: 1, GroupID: new("billing"), MemberID: new("worker")})
+	app.Crash()
+	require.Contains(t, tb.End(), "cut nothing off")
+}
+
 func TestDiagnosisOfUnconnectedProcessStaysInItsScope(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)

@@ -49,7 +49,7 @@ func becomesMember(r *transport.Request, resp protocol.Response) bool {
 	return false
 }
 
-// hasFetched is whether a connection has sent a Fetch.
+// hasFetched is whether a connection has sent a Fetch or a ShareFetch.
 type hasFetched bool
 
 // noteOutsideMember is noteOutsider for a new member of a group.
@@ -62,7 +62,7 @@ func (reg *Registry) noteOutsideMember(r *transport.Request, resp protocol.Respo
 
 // noteOutsideFetch is noteOutsider for the first Fetch of a connection. Later ones take no lock.
 func (reg *Registry) noteOutsideFetch(r *transport.Request) {
-	if r.Key != wire.Fetch || r.Session.Owner != nil {
+	if isFetch := r.Key == wire.Fetch || r.Key == wire.ShareFetch; !isFetch || r.Session.Owner != nil {
 		return
 	}
 	if fetched := transport.Slot[hasFetched](r.Session); !*fetched {
