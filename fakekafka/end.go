@@ -16,7 +16,7 @@ func (k *Cluster) endTest() {
 	k.tb.Helper()
 	k.finishRelease()
 	k.checkLeaks("at the end of the test")
-	k.reportEnd(k.embedded().Faults.Unmatched())
+	k.reportEnd(k.embedded().Faults.UnmatchedIn(nil))
 	k.abort()
 	k.ended.Store(true)
 }

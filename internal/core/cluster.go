@@ -62,7 +62,7 @@ type Test interface {
 	// Timeline is Group.Timeline, or Cluster.Timeline for "", in at most this many rows. It omits
 	// commits before other events.
 	Timeline(group string, rows int) string
-	// UnusedRules returns the failures that the end of a test reports for rules that never acted.
+	// UnusedRules returns the failures that the end of a test reports for rules and controls that never acted.
 	UnusedRules() []string
 	// Release is Cluster.ReleaseAll. It returns the failures that the end of a test reports for holds
 	// that still block something.

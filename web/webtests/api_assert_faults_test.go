@@ -62,6 +62,16 @@ func testUnusedRules(t *testing.T, b *broker) {
 	require.NotContains(t, b.send(409, "GET", "check/faults", ""), ".go:", "the location is not in the user's code")
 }
 
+func testDropOfAnUnknownClient(t *testing.T, b *broker) {
+	b.send(200, "DELETE", "clients/worker/connections", "")
+	failure := b.send(409, "GET", "check/faults", "")
+	require.Contains(t, failure, "did nothing: no client of this client.id ever sent a request")
+	require.NoError(t, b.client(kgo.ClientID("other")).Ping(t.Context()))
+	require.Equal(t, failure, b.send(409, "GET", "check/faults", ""), "the helpers recognize an earlier test's failure by its text")
+	require.NoError(t, b.client(kgo.ClientID("worker")).Ping(t.Context()))
+	b.passes("check/faults", "")
+}
+
 func testEndingDelays(t *testing.T, b *broker) {
 	rule, client := b.addFault(`{"api":"Produce","action":"delay","delay":"1h"}`), b.client()
 	for i, end := range []func(){func() { b.send(204, "DELETE", "delays", "") }, func() { b.post("release", "{}") }} {

@@ -26,7 +26,7 @@ func TestAPI(t *testing.T) {
 		"instance crashes": testInstanceCrashes, "bad instances": testInvalidInstances, "expect members": testExpectMembers,
 		"expectation is deleted": testDeletingAnExpectationKeepsOtherControls, "admit": testAdmit,
 		"restart precedes":        testRestartedInstancePrecedesAReturningClient,
-		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
+		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "unknown client": testDropOfAnUnknownClient, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
 		"repeated parameters": testRepeatedParameters, "fence": testFence, "reload": testReloadCoordinator,
 		"drop connections": testDropConnections, "evict all": testEvictAllSessions, "committed": testCommitted,
 	} {

@@ -15,16 +15,12 @@ import (
 
 // This file describes what rules have done, for messages.
 
-// Unmatched describes the rules and controls outside any scope that never acted. It is called once, at the
-// end of the test.
-func (in *Injector) Unmatched() []string { return append(in.UnmatchedIn(nil), in.takeUnknown("")...) }
-
-// UnmatchedIn describes the rules of a scope, which may be nil, that never acted on a request.
+// UnmatchedIn describes the rules and controls of a scope, which may be nil, that never acted.
 func (in *Injector) UnmatchedIn(scope *Scope) []string {
 	in.rules.mu.Lock()
-	names := in.rules.idle
+	names, prefix := in.rules.idle, ""
 	if scope != nil {
-		names = scope.idle
+		names, prefix = scope.idle, scope.Prefix
 	}
 	names = slices.Clone(names)
 	in.rules.mu.Unlock()
@@ -35,7 +31,7 @@ func (in *Injector) UnmatchedIn(scope *Scope) []string {
 		}
 		r.mu.Unlock()
 	}
-	return names
+	return append(names, in.unknownIn(prefix)...)
 }
 
 // describeUnused describes a rule that never acted, with the likely reason and its source location.

@@ -60,7 +60,8 @@ func (in *Injector) EndScope(s *Scope) (unused []string) {
 	in.rules.mu.Lock()
 	unused, s.idle = s.idle, nil
 	in.rules.mu.Unlock()
-	return append(unused, in.takeUnknown(s.Prefix)...)
+	defer in.forgetUnknown(s.Prefix)
+	return append(unused, in.unknownIn(s.Prefix)...)
 }
 
 // isFrom reports whether the rule selects a client. In a scope, it may have either form of the name.

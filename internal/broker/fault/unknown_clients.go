@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -16,7 +17,10 @@ import (
 const maxUnknownClients = 100
 
 // unknownClient is a control whose client had sent no request when the control ended.
-type unknownClient struct{ scope, control, client string }
+type unknownClient struct {
+	scope, control, client string
+	failure                string // fixed at its first report, so that a client of the HTTP API can recognize it
+}
 
 type unknownClients struct {
 	mu   sync.Mutex
@@ -26,7 +30,7 @@ type unknownClients struct {
 // NoteIfUnknown records and logs a control of a scope that has had no effect, if its client has never sent
 // a request.
 func (in *Injector) NoteIfUnknown(scope, control, client string) {
-	u := unknownClient{scope, control, client}
+	u := unknownClient{scope: scope, control: control, client: client}
 	if in.isKnown(u) {
 		return
 	}
@@ -38,18 +42,23 @@ func (in *Injector) NoteIfUnknown(scope, control, client string) {
 	}
 }
 
-// takeUnknown removes a scope's entries. It describes those whose client has still sent no request, because
-// the name of any other is right.
-func (in *Injector) takeUnknown(scope string) (texts []string) {
+// unknownIn describes a scope's entries whose client has still sent no request. The name of any other is right.
+func (in *Injector) unknownIn(scope string) (texts []string) {
 	in.unknown.mu.Lock()
 	defer in.unknown.mu.Unlock()
-	in.unknown.list = slices.DeleteFunc(in.unknown.list, func(u unknownClient) bool {
-		if u.scope == scope && !in.isKnown(u) {
-			texts = append(texts, in.describeUnknown(u)+"; correct the name, or remove the call")
+	for i := range in.unknown.list {
+		if u := &in.unknown.list[i]; u.scope == scope && !in.isKnown(*u) {
+			u.failure = cmp.Or(u.failure, in.describeUnknown(*u)+"; correct the name, or remove the call")
+			texts = append(texts, u.failure)
 		}
-		return u.scope == scope
-	})
+	}
 	return texts
+}
+
+func (in *Injector) forgetUnknown(scope string) {
+	in.unknown.mu.Lock()
+	defer in.unknown.mu.Unlock()
+	in.unknown.list = slices.DeleteFunc(in.unknown.list, func(u unknownClient) bool { return u.scope == scope })
 }
 
 func (in *Injector) isKnown(u unknownClient) bool {
