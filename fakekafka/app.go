@@ -36,8 +36,9 @@ type App struct {
 	errors   atomic.Int64 // errors that the application has returned
 	restarts atomic.Int64 // calls of Restart
 
-	endedWaits atomic.Bool // it has failed the test, and ended its Await calls
-	cleaningUp atomic.Bool // its test has ended, or has called Close
+	endedWaits  atomic.Bool // it has failed the test, and ended its Await calls
+	exitAwaited atomic.Bool // the test has called Exited since its last Restart
+	cleaningUp  atomic.Bool // its test has ended, or has called Close
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns nil, it is finished.
@@ -187,6 +188,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		Scope:      a.k.core.Prefix,
 		Running:    a.s.Running,
 		Finished:   a.s.EndedUnasked,
+		HasQuit:    a.hasQuit,
 		Restarts:   a.restarts.Load(),
 		StartLimit: a.k.core.Options.ReactionLimit(),
 	})
@@ -295,6 +297,7 @@ func (a *App) Restart() error {
 	a.k.helper.Helper()
 	a.k.catchUp()
 	a.restarts.Add(1)
+	a.exitAwaited.Store(false)
 	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.explainStop(a.s.Restart))
 }
 
@@ -314,7 +317,13 @@ func (a *App) Exited(ctx context.Context) error {
 	}), diagnose.Wait{For: diagnose.ProcessesOnly, Process: a.k.Name(a.name)}, nil)
 }
 
+// hasQuit reports whether the application has finished by itself, and the test has not waited for that.
+func (a *App) hasQuit() bool {
+	return a.s.Ends().IsFinished && a.s.EndedUnasked() && !a.exitAwaited.Load()
+}
+
 func (a *App) exited(ctx context.Context) error {
+	a.exitAwaited.Store(true)
 	done := a.s.Done()
 	select {
 	case <-done:

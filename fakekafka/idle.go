@@ -82,13 +82,15 @@ func busyOrUnread(c *progress.Checker, explain bool) []string {
 	if busy := busyOrInStep(c, explain); len(busy) > 0 {
 		return busy
 	}
-	return c.UnreadInput()
+	return append(c.Quits(), c.UnreadInput()...)
 }
 
 // AwaitIdle waits until the cluster is idle:
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.
+//   - No group has lag after its last process has finished by itself. Call [App.AwaitExit] first if that
+//     is expected.
 //   - No supervised process is starting or restarting, or has a transaction open while it is neither
 //     paused nor held.
 //   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps

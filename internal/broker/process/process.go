@@ -52,6 +52,7 @@ type Registry struct {
 	transactions map[string]origin
 	unreleased   map[memberKey]*unreleased
 	latest       map[*transport.Owner]*Link // of each running application; see also finishedUnconnected
+	quits        map[string]quit            // by group
 	bypasses     []Bypass
 }
 
@@ -66,7 +67,7 @@ type member struct {
 func NewRegistry(d Deps) *Registry {
 	reg := &Registry{
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
-		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{},
+		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{}, quits: map[string]quit{},
 	}
 	d.Groups.AttachProcesses(reg)
 	return reg
@@ -123,6 +124,7 @@ func (l *Link) BeginCleanup() {
 	l.cleanUp()
 	l.reg.mu.Lock()
 	defer l.reg.mu.Unlock()
+	l.reg.forgetQuit(l)
 	if !l.Running() {
 		delete(l.reg.latest, l.owner)
 	}

@@ -16,6 +16,8 @@ type Supervision struct {
 	Running func() bool
 	// Finished reports whether the application has ended without an error, a stop or a crash. It may be nil.
 	Finished func() bool
+	// HasQuit reports whether it has finished by itself, and the test has not expected that. It may be nil.
+	HasQuit func() bool
 	// Restarts counts how often the test has restarted it.
 	Restarts int64
 	// StartLimit is how long an incarnation can count as starting. Some applications use Kafka only
@@ -57,6 +59,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 		}
 		l.expected, l.restart = previous.groups(), true
 		delete(reg.latest, previous.owner)
+		reg.forgetQuit(previous)
 		l.connectedBefore = previous.connectedBefore || previous.HasConnected()
 	}
 	reg.latest[l.owner] = l
@@ -75,6 +78,7 @@ func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
 	l.reg.mu.Lock()
+	l.noteQuit()
 	if !l.Running() && !l.finishedUnconnected() {
 		delete(l.reg.latest, l.owner)
 	}

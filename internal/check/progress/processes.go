@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -53,6 +54,25 @@ func (g group) absentProcess() (name string, ok bool) {
 		}
 	}
 	return "", false
+}
+
+// Quits describes the groups that have lag because their last member has finished unexpectedly.
+func (c *Checker) Quits() (all []string) {
+	for _, g := range c.groups() {
+		if len(g.Members) > 0 {
+			continue
+		}
+		name, ok := c.broker.Processes.Quitter(g.ID, time.Unix(0, g.ledger.Ownership.EmptySince().Wall))
+		if !ok {
+			continue
+		}
+		topics, _ := g.topics()
+		if lag := g.lagIn(topics, limit(0, true)); lag.Total > 0 {
+			all = append(all, fmt.Sprintf("group %s has %s, and its last member, process %q, has finished by itself; if that is expected, call AwaitExit first",
+				display.Name(g.ID), lag, display.Bounded(name)))
+		}
+	}
+	return all
 }
 
 // replacedMembers describes the members that a restarting process has left behind.

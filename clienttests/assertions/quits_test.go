@@ -1,0 +1,71 @@
+//go:build long || e2e
+
+package assertions
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// startJob starts an instance that returns nil after its first poll.
+func (r relayTest) startJob(commits bool) *fk.App {
+	return r.k.Go("job", func(ctx context.Context, p *fk.Process) error {
+		cl, err := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.Dialer(p.DialContext),
+			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+		if err != nil {
+			return err
+		}
+		defer cl.Close()
+		if records := cl.PollFetches(ctx).Records(); commits {
+			return cl.CommitRecords(ctx, records...)
+		}
+		return nil
+	})
+}
+
+func TestAwaitIdleFailsIfAnInstanceFinishesWithLag(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		commits, fails bool
+		then           func(relayTest, *fk.App)
+	}{
+		"quits":            {fails: true, then: func(relayTest, *fk.App) {}},
+		"has committed":    {commits: true, then: func(relayTest, *fk.App) {}},
+		"exit is expected": {then: func(r relayTest, job *fk.App) { job.AwaitExit(r) }},
+		"stopped afterwards": {then: func(_ relayTest, job *fk.App) {
+			time.Sleep(time.Second)
+			job.Stop()
+		}},
+		"quits again after a restart": {fails: true, then: func(r relayTest, job *fk.App) {
+			job.AwaitExit(r)
+			job.Restart()
+		}},
+		"the test has stopped a later member": {then: func(r relayTest, _ *fk.App) {
+			time.Sleep(time.Second)
+			other := r.start("other")
+			r.g.AwaitLag(r, 0)
+			other.Stop()
+			r.order()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRelayTest(t, func(r relayTest) {
+				r.order()
+				c.then(r, r.startJob(c.commits))
+				ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
+				defer cancel()
+				if err := r.k.Idle(ctx); c.fails {
+					require.ErrorContains(r, err, `its last member, process "job", has finished by itself; if that is expected, call AwaitExit first`)
+				} else {
+					require.NoError(r, err)
+				}
+			})
+		})
+	}
+}
