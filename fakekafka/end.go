@@ -58,7 +58,7 @@ func (k *Cluster) reportEnd(unusedRules []string) {
 const maxTimelines = 8
 
 // logFailureReport logs what helps to explain a failed test: the parts of the groups' timelines
-// that no failure has shown, unassigned topics, matched records that are uncommitted, and the seed.
+// that no failure has shown, unassigned topics, and the seed.
 func (k *Cluster) logFailureReport() {
 	k.tb.Helper()
 	if hint := k.began.Unpaced(); hint != "" {
