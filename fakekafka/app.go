@@ -37,7 +37,7 @@ type App struct {
 	restarts atomic.Int64 // calls of Restart
 
 	endedWaits  atomic.Bool // it has failed the test, and ended its Await calls
-	exitAwaited atomic.Bool // the test has called Exited since its last Restart
+	exitAwaited atomic.Bool // Exited has passed since the test's last Restart
 	cleaningUp  atomic.Bool // its test has ended, or has called Close
 }
 
@@ -323,7 +323,6 @@ func (a *App) hasQuit() bool {
 }
 
 func (a *App) exited(ctx context.Context) error {
-	a.exitAwaited.Store(true)
 	done := a.s.Done()
 	select {
 	case <-done:
@@ -333,6 +332,7 @@ func (a *App) exited(ctx context.Context) error {
 		return fmt.Errorf("fakekafka: process %q did not finish", a.name) // Exited adds the error
 	}
 	if concurrent.Closed(done) { // select chooses at random if ctx has ended too
+		a.exitAwaited.Store(true)
 		return nil
 	}
 	text := fmt.Sprintf("fakekafka: process %q did not exit", a.name)

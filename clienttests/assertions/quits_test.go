@@ -14,10 +14,10 @@ import (
 )
 
 // startJob starts an instance that returns nil after its first poll.
-func (r relayTest) startJob(commits bool) *fk.App {
+func (r relayTest) startJob(commits bool, opts ...kgo.Opt) *fk.App {
 	return r.k.Go("job", func(ctx context.Context, p *fk.Process) error {
-		cl, err := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.Dialer(p.DialContext),
-			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(p.Bootstrap()), kgo.Dialer(p.DialContext),
+			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit()}, opts...)...)
 		if err != nil {
 			return err
 		}
@@ -33,6 +33,7 @@ func TestAwaitIdleFailsIfAnInstanceFinishesWithLag(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		commits, fails bool
+		opts           []kgo.Opt
 		then           func(relayTest, *fk.App)
 	}{
 		"quits":            {fails: true, then: func(relayTest, *fk.App) {}},
@@ -46,26 +47,44 @@ func TestAwaitIdleFailsIfAnInstanceFinishesWithLag(t *testing.T) {
 			job.AwaitExit(r)
 			job.Restart()
 		}},
-		"the test has stopped a later member": {then: func(r relayTest, _ *fk.App) {
+		"its member expires later": {fails: true, then: func(relayTest, *fk.App) {},
+			opts: []kgo.Opt{kgo.InstanceID("pod"), kgo.SessionTimeout(6 * time.Second)}},
+		"was expected to run": {fails: true, then: func(r relayTest, job *fk.App) {
+			require.Error(r, job.Exited(canceled(r.T)))
+		}},
+		"another has worked off the lag": {then: func(r relayTest, _ *fk.App) {
 			time.Sleep(time.Second)
 			other := r.start("other")
 			r.g.AwaitLag(r, 0)
 			other.Stop()
-			r.order()
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRelayTest(t, func(r relayTest) {
 				r.order()
-				c.then(r, r.startJob(c.commits))
+				c.then(r, r.startJob(c.commits, c.opts...))
 				ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
 				defer cancel()
 				if err := r.k.Idle(ctx); c.fails {
-					require.ErrorContains(r, err, `its last member, process "job", has finished by itself; if that is expected, call AwaitExit first`)
+					require.ErrorContains(r, err, `has no members, and process "job" has finished by itself; if that is expected, call AwaitExit first`)
 				} else {
 					require.NoError(r, err)
 				}
 			})
 		})
 	}
+}
+
+func TestScopeNoticesAQuitInAGroupWithoutItsPrefix(t *testing.T) {
+	t.Parallel()
+	inRelayTest(t, func(r relayTest) {
+		r.order()
+		other := r.k.Scope(r)
+		r.k = r.k.Scope(r)
+		r.startJob(false)
+		ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
+		defer cancel()
+		require.ErrorContains(r, r.k.Idle(ctx), "has finished by itself")
+		other.AwaitIdle(r)
+	})
 }

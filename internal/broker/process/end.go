@@ -12,6 +12,7 @@ type End = transport.OwnerEnd
 
 // RecordEnd adds the event that reports the incarnation's end. It is called once, after CutOff.
 func (l *Link) RecordEnd(cause string, crashed bool) {
+	l.noteQuit()
 	l.reg.Loop.Post(func() {
 		end := &End{Event: l.reg.Journal.NextEvent(), At: l.reg.Clock.Now(), Process: l.owner.FullName, Cause: cause, Crashed: crashed}
 		concurrent.Store(&l.owner.End, end)

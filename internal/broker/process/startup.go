@@ -78,7 +78,6 @@ func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
 	l.reg.mu.Lock()
-	l.noteQuit()
 	if !l.Running() && !l.finishedUnconnected() {
 		delete(l.reg.latest, l.owner)
 	}
@@ -125,7 +124,7 @@ func noteWork(r *transport.Request) {
 // hasBegun reports whether the incarnation has joined a group, fetched or produced.
 func (l *Link) hasBegun() bool { return len(l.joined) > 0 || l.owner.Working.Load() }
 
-// GroupsOf returns the groups that the running processes of a scope have joined.
+// GroupsOf returns the groups that the processes of a scope have joined, if they run or have quit.
 func (reg *Registry) GroupsOf(scope string) map[string]bool {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
@@ -133,6 +132,11 @@ func (reg *Registry) GroupsOf(scope string) map[string]bool {
 	for _, l := range reg.latest {
 		if strings.HasPrefix(l.Scope, scope) {
 			maps.Copy(all, l.groups())
+		}
+	}
+	for group, l := range reg.quits {
+		if strings.HasPrefix(l.Scope, scope) && l.HasQuit() {
+			all[group] = true
 		}
 	}
 	return all

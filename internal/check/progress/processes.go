@@ -56,20 +56,17 @@ func (g group) absentProcess() (name string, ok bool) {
 	return "", false
 }
 
-// Quits describes the groups that have lag because their last member has finished unexpectedly.
+// Quits describes the groups with lag and no members, one of whose processes has finished unexpectedly.
 func (c *Checker) Quits() (all []string) {
 	for _, g := range c.groups() {
-		if len(g.Members) > 0 {
-			continue
-		}
-		name, ok := c.broker.Processes.Quitter(g.ID, time.Unix(0, g.ledger.Ownership.EmptySince().Wall))
-		if !ok {
+		name, ok := c.broker.Processes.Quitter(g.ID)
+		if !ok || len(g.Members) > 0 {
 			continue
 		}
 		topics, _ := g.topics()
 		if lag := g.lagIn(topics, limit(0, true)); lag.Total > 0 {
-			all = append(all, fmt.Sprintf("group %s has %s, and its last member, process %q, has finished by itself; if that is expected, call AwaitExit first",
-				display.Name(g.ID), lag, display.Bounded(name)))
+			all = append(all, fmt.Sprintf("group %s has no members, and process %q has finished by itself; if that is expected, call AwaitExit first; the group has %s",
+				display.Name(g.ID), display.Bounded(name), lag))
 		}
 	}
 	return all

@@ -1159,6 +1159,7 @@ paths:
       summary: Check that every rule has acted, unless it is optional
       description: |
         Removed rules count too. The holds of steps do not.
+        The check also fails if a dropped or isolated client has never sent a request.
       responses:
         "200": {$ref: "#/components/responses/Passed"}
         4XX: {$ref: "#/components/responses/Error"}
