@@ -77,6 +77,9 @@ def test_drop_connections(kafka: Broker, name: str) -> None:
     with pytest.raises(ValueError, match="empty"):
         kafka.drop_connections("")
 
+    # The name of a client that connects later is no mistake.
+    Producer(kafka.confluent_config("other")).list_topics(timeout=LONG)
+
 
 def test_fetch_sessions(kafka: Broker) -> None:
     assert kafka.evict_all_sessions() == 0

@@ -259,6 +259,27 @@ def test_clients_close_after_the_release(
     assert Path("closed").read_text().count("closed") == 9
 
 
+def test_dropping_a_client_that_never_connects_fails_only_that_test(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import fakekafka, pytest
+        from confluent_kafka import Producer
+
+        @pytest.fixture(scope="module")
+        def kafka():
+            with fakekafka.start() as broker: yield broker
+
+        def test_misspelled(kafka): kafka.drop_connections("shpo")
+        def test_correct(kafka):
+            Producer(kafka.confluent_config("shop")).list_topics(timeout=60)
+            kafka.drop_connections("shop")
+    """
+    reports = failures(source, 1)
+    assert set(reports) == {"test_misspelled"}
+    assert "did nothing" in reports["test_misspelled"][1]
+
+
 def test_a_hold_that_blocks_fails_beside_a_fixtures_fault(
     failures: Callable[[str, int], Reports],
 ) -> None:
