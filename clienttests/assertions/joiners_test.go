@@ -58,6 +58,12 @@ func idle(ctx context.Context, _ *fk.Process) error {
 	return nil
 }
 
+func produceReceipt(ctx context.Context, p *fk.Process) {
+	cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()))
+	defer cl.Close()
+	cl.ProduceSync(ctx, &kgo.Record{Topic: "receipts"})
+}
+
 func TestWaitsCoverAStartingProcess(t *testing.T) {
 	t.Parallel()
 	for name, protocol := range map[string]kgo.Opt{"classic": kgo.Balancers(kgo.RangeBalancer()), "KIP-848": kgo.ServerSideBalancer()} {
@@ -122,21 +128,16 @@ func TestWaitCoversAProcessThatStartsAsAMemberDid(t *testing.T) {
 func TestWaitCoversAProcessThatProducesBeforeItJoinsAnotherGroup(t *testing.T) {
 	r := overTCP(t)
 	joined := make(chan struct{})
-	produce := func(ctx context.Context, p *fk.Process) {
-		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()))
-		defer cl.Close()
-		cl.ProduceSync(ctx, &kgo.Record{Topic: "receipts"})
-	}
 	r.startSlowly("a", func(ctx context.Context, p *fk.Process) {
 		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.ConsumerGroup("audit"), kgo.ConsumeTopics("refunds"),
 			kgo.OnPartitionsAssigned(func(context.Context, *kgo.Client, map[string][]int32) { close(joined) }))
 		context.AfterFunc(ctx, cl.Close)
 		<-joined
-		produce(ctx, p)
+		produceReceipt(ctx, p)
 	})
 	r.g.AwaitFetching(t)
 	started := time.Now()
-	r.startSlowly("b", produce)
+	r.startSlowly("b", produceReceipt)
 	r.g.AwaitLag(t, 0)
 	r.requireCovered(started, r.hasMember("b"))
 }
@@ -152,9 +153,7 @@ func TestWaitIgnoresAProducerIfMembersHaveOnlyFetchedForAnotherGroup(t *testing.
 	})
 	r.g.AwaitFetching(t)
 	r.k.Go("producer", func(ctx context.Context, p *fk.Process) error {
-		cl, _ := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()))
-		defer cl.Close()
-		cl.ProduceSync(ctx, &kgo.Record{Topic: "receipts"})
+		produceReceipt(ctx, p)
 		return idle(ctx, p)
 	})
 	r.k.Topic("receipts").AwaitCount(t, 1)

@@ -58,8 +58,12 @@ func (g group) absentProcess() (name string, ok bool) {
 
 // Quits describes the groups with lag and no members, one of whose processes has finished unexpectedly.
 func (c *Checker) Quits() (all []string) {
-	for _, g := range c.groups() {
-		name, ok := c.broker.Processes.Quitter(g.ID)
+	for _, id := range c.groupIDs() {
+		name, ok := c.broker.Processes.Quitter(id)
+		if !ok {
+			continue
+		}
+		g, ok := c.group(id)
 		if !ok || len(g.Members) > 0 {
 			continue
 		}
