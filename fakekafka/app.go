@@ -292,7 +292,7 @@ func (a *App) Crash() {
 // [Cluster.AwaitIdle], [Group.AwaitLag] and [Group.AwaitFetching] wait for the new incarnation to
 // rejoin its groups, unless [Group.Lockstep] keeps it out. They do not wait for a process that has
 // finished, or that the test has stopped or crashed. The lag of a crashed process's group still
-// counts while its member remains.
+// counts while its member remains. [Cluster.AwaitIdle] also counts that of a finished process's group.
 func (a *App) Restart() error {
 	a.k.helper.Helper()
 	a.k.catchUp()

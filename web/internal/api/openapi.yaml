@@ -1159,7 +1159,7 @@ paths:
       summary: Check that every rule has acted, unless it is optional
       description: |
         Removed rules count too. The holds of steps do not.
-        The check also fails if a dropped or isolated client has never sent a request.
+        The check also fails after dropping the connections of a client that has never sent a request.
       responses:
         "200": {$ref: "#/components/responses/Passed"}
         4XX: {$ref: "#/components/responses/Error"}
