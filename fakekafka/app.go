@@ -256,7 +256,7 @@ func (a *App) fail(err error) {
 
 // Stop cancels the application's ctx and waits until it returns. The application stays connected
 // meanwhile, so it can flush, commit and leave its group. If it is still running after [WaitLimit],
-// Stop crashes it and fails the test. Stop does nothing if the application is not running.
+// Stop crashes it and fails the test. If the application is not running, Stop only marks its end as expected.
 // For an application with several members in a group, see [Group.LeaveTogether].
 func (a *App) Stop() error {
 	a.k.helper.Helper()

@@ -90,7 +90,7 @@ func busyOrUnread(c *progress.Checker, explain bool) []string {
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.
 //   - A group without members has a lag of 0 if one of its processes has finished by itself. Call
-//     [App.AwaitExit] first if that is expected.
+//     [App.AwaitExit] first if that is expected. A stop or a crash of that process also exempts it.
 //   - No supervised process is starting or restarting, or has a transaction open while it is neither
 //     paused nor held.
 //   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps

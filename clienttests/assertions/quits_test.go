@@ -4,6 +4,7 @@ package assertions
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,8 +15,8 @@ import (
 )
 
 // startJob starts an instance that returns nil after its first poll.
-func (r relayTest) startJob(commits bool, opts ...kgo.Opt) *fk.App {
-	return r.k.Go("job", func(ctx context.Context, p *fk.Process) error {
+func (r relayTest) startJob(name string, commits bool, opts ...kgo.Opt) *fk.App {
+	return r.k.Go(name, func(ctx context.Context, p *fk.Process) error {
 		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(p.Bootstrap()), kgo.Dialer(p.DialContext),
 			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit()}, opts...)...)
 		if err != nil {
@@ -52,6 +53,10 @@ func TestAwaitIdleFailsIfAnInstanceFinishesWithLag(t *testing.T) {
 		"was expected to run": {fails: true, then: func(r relayTest, job *fk.App) {
 			require.Error(r, job.Exited(canceled(r.T)))
 		}},
+		"only a later exit is expected": {fails: true, then: func(r relayTest, _ *fk.App) {
+			time.Sleep(time.Second)
+			r.startJob("later", false).AwaitExit(r)
+		}},
 		"another has worked off the lag": {then: func(r relayTest, _ *fk.App) {
 			time.Sleep(time.Second)
 			other := r.start("other")
@@ -62,7 +67,7 @@ func TestAwaitIdleFailsIfAnInstanceFinishesWithLag(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inRelayTest(t, func(r relayTest) {
 				r.order()
-				c.then(r, r.startJob(c.commits, c.opts...))
+				c.then(r, r.startJob("job", c.commits, c.opts...))
 				ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
 				defer cancel()
 				if err := r.k.Idle(ctx); c.fails {
@@ -81,10 +86,30 @@ func TestScopeNoticesAQuitInAGroupWithoutItsPrefix(t *testing.T) {
 		r.order()
 		other := r.k.Scope(r)
 		r.k = r.k.Scope(r)
-		r.startJob(false)
+		r.startJob("job", false)
 		ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
 		defer cancel()
 		require.ErrorContains(r, r.k.Idle(ctx), "has finished by itself")
 		other.AwaitIdle(r)
+	})
+}
+
+func TestAwaitIdleFailsIfARestartedInstanceFinishesBeforeItRejoins(t *testing.T) {
+	t.Parallel()
+	inRelayTest(t, func(r relayTest) {
+		var hasRun atomic.Bool
+		app := r.k.Go("job", func(ctx context.Context, p *fk.Process) error {
+			if hasRun.Swap(true) {
+				return nil
+			}
+			return r.run(ctx, p.Bootstrap())
+		})
+		r.order()
+		r.k.AwaitIdle(r)
+		app.Restart()
+		r.order()
+		ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
+		defer cancel()
+		require.ErrorContains(r, r.k.Idle(ctx), "has finished by itself")
 	})
 }

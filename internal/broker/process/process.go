@@ -52,7 +52,7 @@ type Registry struct {
 	transactions map[string]origin
 	unreleased   map[memberKey]*unreleased
 	latest       map[*transport.Owner]*Link // of each running application; see also finishedUnconnected
-	quits        map[string]*Link           // by group
+	quits        []*Link                    // see quits.go
 	bypasses     []Bypass
 }
 
@@ -67,7 +67,7 @@ type member struct {
 func NewRegistry(d Deps) *Registry {
 	reg := &Registry{
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
-		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{}, quits: map[string]*Link{},
+		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{},
 	}
 	d.Groups.AttachProcesses(reg)
 	return reg

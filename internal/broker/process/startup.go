@@ -134,9 +134,9 @@ func (reg *Registry) GroupsOf(scope string) map[string]bool {
 			maps.Copy(all, l.groups())
 		}
 	}
-	for group, l := range reg.quits {
+	for _, l := range reg.quits {
 		if strings.HasPrefix(l.Scope, scope) && l.HasQuit() {
-			all[group] = true
+			maps.Copy(all, l.groups())
 		}
 	}
 	return all
