@@ -8,8 +8,8 @@ replace github.com/fakekafka/fakekafka => ../
 replace github.com/fakekafka/fakekafka/clients/kgotest => ../clients/kgotest
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270109053217-29d9ac88a2ec
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270109053217-29d9ac88a2ec
+	github.com/fakekafka/fakekafka v0.0.0-20270109054246-530bb842641f
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270109054246-530bb842641f
 	github.com/klauspost/compress v1.21.1
 	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/stretchr/testify v1.12.1

@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/containerd/errdefs v1.0.0
-	github.com/fakekafka/fakekafka v0.0.0-20270109053217-29d9ac88a2ec
+	github.com/fakekafka/fakekafka v0.0.0-20270109054246-530bb842641f
 	github.com/moby/moby/api v1.54.1
 	github.com/testcontainers/testcontainers-go v0.42.0
 )
