@@ -31,9 +31,17 @@ type churner struct {
 // longestTimer exceeds the usual idle timeouts and delays of retries.
 const longestTimer = 65 * time.Minute
 
+// defaultRounds is the number of rounds without Service.Churn. They take about as long as LongOutage.
+const defaultRounds = 5
+
 func shortChurn(b *testbed) {
 	c := startChurn(b)
-	if c.play(plan.Short(b.seeds.rounds, b.choices())...) {
+	rounds := plan.Short(b.seeds.rounds, b.choices())
+	if !b.service.Churn {
+		if c.play(rounds[:min(len(rounds), defaultRounds)]...) {
+			c.aimCrash()
+		}
+	} else if c.play(rounds...) {
 		c.suspectLeaks()
 		if len(c.observer.OtherInput()) > 0 {
 			c.play(plan.Round{Event: plan.Quiet, Length: b.timeouts.Short})
@@ -51,7 +59,7 @@ func longChurn(b *testbed) {
 
 // choices omits what the service does not do, and the disturbances of the subtests that Skip names.
 func (b *testbed) choices() (c plan.Choices) {
-	runs := func(subtest string) bool { return !slices.Contains(b.service.Skip, subtest) }
+	runs := b.service.runs
 	joins, writes, calls := b.profile.joins, b.service.writes(b.known), b.profile.calls != 0
 	for condition, applies := range []bool{
 		plan.SlowCommits: true, plan.FailingCommits: runs("Faults"),
@@ -65,14 +73,15 @@ func (b *testbed) choices() (c plan.Choices) {
 	for event, applies := range []bool{
 		plan.Start: joins && runs("ScaleOut"), plan.Stop: runs(rollingRestartName) && !b.known.stopFails, plan.Crash: runs("Faults"),
 		plan.Expiry: joins && runs("Zombie"), plan.Election: runs("BrokerRestart"), plan.Restart: runs("BrokerRestart"),
-		plan.HungCall: calls && runs("Faults"), plan.Outage: runs("BrokerRestart") && runs("LongOutage"),
+		plan.HungCall: calls && runs("Faults") && runs(heldCallsName), plan.Outage: runs("LongOutage"),
 		plan.Quiet: runs("Trickle"), plan.NewPartitions: true,
 	} {
 		if applies {
 			c.Events = append(c.Events, plan.Event(event))
 		}
 	}
-	if b.service.Strict { // as in Faults
+	c.NoStalls = !runs(heldCallsName)
+	if runs(moreFaultsName) {
 		c.Refusals = []plan.Condition{plan.FailingCommits, plan.FailingCalls}
 		if b.profile.requests.WeakTopic == "" { // only a write with acks=all can lack replicas
 			c.Refusals = append(c.Refusals, plan.FailingWrites)

@@ -99,6 +99,9 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 	} else if echo && len(res.Later) > 0 {
 		fmt.Fprintln(t.Output(), strings.Join(res.Later, "\n"))
 	}
+	if b.part != "" && failure != nil {
+		adviseSkip(b.part, o.problems[len(o.problems)-1])
+	}
 	if o.has(verdict.OutOfTime) {
 		o.runs = tally{left: 1}
 	}

@@ -32,7 +32,7 @@ func (t *tally) add(other tally) {
 // runsOf returns the tally of a subtest that has not begun.
 func (s *suite) runsOf(sub subtest) tally {
 	switch {
-	case sub.runner == noCluster:
+	case sub.runner == noCluster, s.service.whyLeftOut(sub) != "":
 		return tally{}
 	case sub.runner == searchClusters:
 		return tally{left: 1 + usualFaults, isEstimate: true}
@@ -57,8 +57,15 @@ func (s *suite) explainDeadline() string {
 		left = "about " + left
 	}
 	timeout := (faketime.RealSince(programStart) + needed - used).Truncate(unit) + unit // other tests may have used a part
-	return fmt.Sprintf("%s done and %s left after %s; try go test -timeout %s%s",
-		textfmt.Count(s.runs.done, "run"), left, used.Round(time.Second), timeout, textfmt.Lines(s.explainTime(needed)))
+	remedies := fmt.Sprint("try go test -timeout ", timeout)
+	if !isShort() {
+		remedies += ", or -short for fewer subtests"
+	}
+	if s.service.Reset != nil || s.service.Stored != nil {
+		remedies += ", or give each cluster its own store in Service.Setup"
+	}
+	return fmt.Sprintf("%s done and %s left after %s; %s%s",
+		textfmt.Count(s.runs.done, "run"), left, used.Round(time.Second), remedies, textfmt.Lines(s.explainTime(needed)))
 }
 
 var programStart = faketime.RealNow()

@@ -45,7 +45,7 @@ func (s *suite) search(ctx context.Context, t *testing.T, sub subtest) outcome {
 	f := &faultSearch{suite: s, subtest: sub, known: s.known}
 	c := search.Config{
 		Name: t.Name(), TB: t, Options: s.options(undisturbedRules), Replay: replay,
-		Faults: slices.Concat(defaultKinds, strictKinds), Filter: s.wantsFault, CoreOnly: true,
+		Faults: slices.Concat(defaultKinds, moreKinds), Filter: s.wantsFault, CoreOnly: true,
 		Parallel: s.profile.instances, MaxFailures: 1,
 		Harness: search.Harness{
 			TestOf: f.testOf, Ordered: s.service.Ordered, NoBubbles: true,
@@ -74,16 +74,16 @@ var (
 		schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
 		schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,
 	}
-	// A service may park a record after one of these faults, in a place that the test cannot see.
-	strictKinds = []schedule.Kind{
+	// These belong to MoreFaults. A service may park a record after one of them, in a place that the test cannot see.
+	moreKinds = []schedule.Kind{
 		schedule.HTTPError, schedule.PermanentError, schedule.Outage, schedule.LoseResponse, schedule.RetriableError, schedule.Restart,
 	}
 )
 
-func isStrictFault(f schedule.Fault) bool { return slices.Contains(strictKinds, f.Kind) }
+func isOfMoreFaults(f schedule.Fault) bool { return slices.Contains(moreKinds, f.Kind) }
 
 func (s *suite) wantsFault(f schedule.Fault) bool {
-	if isStrictFault(f) && !s.service.Strict {
+	if isOfMoreFaults(f) && !s.service.runs(moreFaultsName) {
 		return false
 	}
 	switch f.Kind {
@@ -114,7 +114,7 @@ func (f *faultSearch) testOf(faults schedule.Schedule) func(testing.TB, *fakekaf
 // rulesOf returns the rules of a run. The search itself restarts an instance only after a fault.
 func (f *faultSearch) rulesOf(faults schedule.Schedule, known knowledge) rules {
 	r := f.subtest.rules
-	if slices.ContainsFunc(faults, isStrictFault) {
+	if slices.ContainsFunc(faults, isOfMoreFaults) {
 		r = uncertainWriteRules
 	}
 	r.ignoresOrder = faults.RejectsOnce() // later writes may overtake the rejected one
@@ -203,7 +203,7 @@ func (f *faultSearch) runsLeft(r *searchreport.Report) tally {
 // lacksRuns reports whether the search has omitted a run that the subtest promises. For the search
 // itself, the status 503 is optional.
 func (f *faultSearch) lacksRuns(r *searchreport.Report) bool {
-	return r.Inconclusive || (f.suite.service.Strict && r.Tiers != nil && r.Tiers[searchreport.Core].Cut > 0)
+	return r.Inconclusive || (f.suite.service.runs(moreFaultsName) && r.Tiers != nil && r.Tiers[searchreport.Core].Cut > 0)
 }
 
 func (f *faultSearch) coverage(r *searchreport.Report) string {
@@ -256,6 +256,9 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 		first = append(first, fmt.Sprintf("another cause: %s (%s)", f.Others[0].Diagnosis(), f.Others[0].Schedule))
 	}
 	p.Facts = slices.Concat(first, p.Facts)
+	if slices.ContainsFunc(f.Schedule, isOfMoreFaults) {
+		adviseSkip(moreFaultsName, p)
+	}
 	p.Replay = append(p.Replay, replayLines(f.Replay())...)
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
 	p.Timeline = steps[:min(len(steps), report.TimelineRows+2)]
@@ -281,7 +284,7 @@ func inWaves(b *testbed) {
 		b.linger(time.Second+2*b.profile.latency, b.handledSoFar())
 		b.input.SendToAll(wave)
 	}
-	if slices.ContainsFunc(b.faults, isStrictFault) { // input must also follow an outage, and a fault at a commit that a timer sends
+	if slices.ContainsFunc(b.faults, isOfMoreFaults) { // input must also follow an outage, and a fault at a commit that a timer sends
 		b.awaitResults()
 		b.linger(time.Second+2*b.profile.commitLag, b.doneSoFar())
 		b.input.SendToAll(1)

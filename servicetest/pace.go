@@ -65,7 +65,7 @@ type cost struct {
 	rounds int
 }
 
-// usualFaults is the usual number of runs with a fault, without Strict.
+// usualFaults is the usual number of runs with a fault, without MoreFaults.
 const usualFaults = 11
 
 // expectedTime estimates how long all subtests take.
@@ -82,11 +82,14 @@ func (s *suite) expectedTime() time.Duration {
 			continue
 		}
 		d := sub.cost.fixed + time.Duration(sub.cost.rounds)*round
+		if sub.name == "Churn" && !s.service.Churn {
+			d /= 2
+		}
 		if sub.runner == searchClusters {
-			const strictRuns, outages = 8, 3
+			const moreRuns, outages = 8, 3
 			sum += usualFaults * (d + p.startup)
-			if s.service.Strict {
-				sum += strictRuns*(d+p.startup) + outages*briefOutage
+			if s.service.runs(moreFaultsName) {
+				sum += moreRuns*(d+p.startup) + outages*briefOutage
 			}
 		}
 		if s.holdsCalls(sub) {

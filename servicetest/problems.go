@@ -69,10 +69,6 @@ func (b *testbed) check(findings []verdict.Finding) {
 			}
 		case severity == failing && !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
-		case severity == risky && !b.hasRisk(strictRisk):
-			p := b.evidence().Describe(f)
-			b.evidence().Explain(p, f.Input)
-			b.logRisk(strictRisk, p.Headline, p.Event)
 		case f.Rule == verdict.UnknownOutput && b.ignored == nil:
 			b.ignored = b.evidence().Describe(f)
 		}

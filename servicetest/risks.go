@@ -11,7 +11,6 @@ import (
 
 // The format of a risk is also its kind.
 const (
-	strictRisk     = "%s, after this event: %s; that fails with Strict"
 	lateCommitRisk = "a former owner has committed after a rebalance, so a restart can repeat input: %s"
 )
 

@@ -30,7 +30,7 @@ type duplicateRule int
 const (
 	forbidden duplicateRule = iota
 	excused                 // after a disturbance, unless ExactlyOnce is set
-	tolerated               // unless both ExactlyOnce and Strict are set
+	tolerated               // also without a disturbance, unless ExactlyOnce is set
 	ignored
 )
 
@@ -50,6 +50,7 @@ var (
 	incidentRules    = rules{duplicates: excused, restarts: afterError}
 	// uncertainWriteRules apply if the service may not know whether its write has taken effect.
 	uncertainWriteRules = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
+	storeOutageRules    = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true, timesStop: true}
 	// heldCallRules accept whatever follows if the service's own timeout ends the call, except a loss or a
 	// panic.
 	heldCallRules = rules{
@@ -87,7 +88,6 @@ type severity int
 
 const (
 	harmless severity = iota
-	risky
 	failing
 )
 
@@ -106,11 +106,8 @@ func (r rules) severityOf(kind verdict.Kind, s *Service) severity {
 }
 
 func (d duplicateRule) severity(s *Service) severity {
-	switch {
-	case d == ignored, d == tolerated && !s.ExactlyOnce:
+	if d == ignored || (d == tolerated && !s.ExactlyOnce) {
 		return harmless
-	case d == tolerated && !s.Strict:
-		return risky
 	}
 	return failing
 }

@@ -2,6 +2,7 @@ package servicetest
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,15 +22,15 @@ func TestReferenceHasTheRules(t *testing.T) {
 		failsUnless := map[bool]string{false: "Fails", true: "Allowed"}
 		cells := []string{
 			name,
-			[]string{forbidden: "Fails", excused: "Fails with `ExactlyOnce`", tolerated: "Fails with `ExactlyOnce` and `Strict`", ignored: "Allowed"}[r.duplicates],
+			[]string{forbidden: "Fails", excused: "Fails with `ExactlyOnce`", tolerated: "Fails with `ExactlyOnce`", ignored: "Allowed"}[r.duplicates],
 			failsUnless[r.ignoresWrongResults], failsUnless[r.ignoresCommits],
 			[]string{noRestart: "Fails", afterError: "Restarts after an error", afterAnyEnd: "Restarts"}[r.restarts],
 		}
 		rows = append(rows, "| "+strings.Join(cells, " | ")+" |\n")
 	}
-	for _, sub := range subtests {
+	for _, sub := range subtests() {
 		name := "`" + sub.name + "`"
-		if sub.runner != noCluster && !sub.isChurn {
+		if sub.play != nil && !sub.isChurn {
 			add(name, sub.rules)
 		}
 		if sub.withCall != nil {
@@ -37,7 +38,7 @@ func TestReferenceHasTheRules(t *testing.T) {
 		}
 		if sub.runner == searchClusters {
 			f := faultSearch{suite: new(suite), subtest: sub}
-			add(name+", with a fault of `Strict`", f.rulesOf(schedule.Schedule{{Kind: schedule.LoseResponse}}, knowledge{}))
+			add(name+", with `MoreFaults`", f.rulesOf(schedule.Schedule{{Kind: schedule.LoseResponse}}, knowledge{}))
 		}
 	}
 	reference, err := os.ReadFile("../docs/reference/servicetest.md")
@@ -61,7 +62,7 @@ func TestReferenceHasTheRules(t *testing.T) {
 func TestSeverityOfADuplicateAfterALostResponse(t *testing.T) {
 	severityFor := func(s Service) severity { return uncertainWriteRules.severityOf(verdict.Duplicate, &s) }
 	require.Equal(t, harmless, severityFor(Service{Strict: true}))
-	require.Equal(t, risky, severityFor(Service{ExactlyOnce: true}))
+	require.Equal(t, failing, severityFor(Service{ExactlyOnce: true}))
 	require.Equal(t, failing, severityFor(Service{ExactlyOnce: true, Strict: true}))
 }
 
@@ -73,7 +74,7 @@ func TestALateFindingHasTheRulesOfItsRound(t *testing.T) {
 	}
 	for kind, want := range map[verdict.Kind][]severity{
 		verdict.Lost:      {failing, failing, failing, failing},
-		verdict.Duplicate: {failing, failing, risky, harmless},
+		verdict.Duplicate: {failing, failing, failing, harmless},
 		verdict.Reordered: {failing, harmless, harmless, harmless},
 	} {
 		for i, round := range rounds {
@@ -82,9 +83,38 @@ func TestALateFindingHasTheRulesOfItsRound(t *testing.T) {
 	}
 }
 
+func setShort(t *testing.T, short bool) {
+	isShort = func() bool { return short }
+	t.Cleanup(func() { isShort = testing.Short })
+}
+
+func TestWhatRuns(t *testing.T) {
+	running := func(s Service) string {
+		return strings.Join(slices.DeleteFunc(subtestNames(), func(name string) bool { return !s.runs(name) }), " ")
+	}
+	const short = "Backlog Trickle ScaleOut RollingRestart Zombie BrokerRestart BrokenWrites Faults"
+	setShort(t, true)
+	require.Equal(t, short, running(Service{}))
+	require.Equal(t, short, running(Service{Strict: true, Churn: true}))
+	require.Len(t, (&Service{Strict: true, Churn: true}).subtests(), len(subtests()), "the rest is reported as skipped")
+
+	setShort(t, false)
+	for _, name := range []string{"OddInput", "LongOutage", "Acks", "Churn", "MoreFaults", "LongBrokenWrites", "HeldCalls"} {
+		require.True(t, new(Service).runs(name), name)
+		require.False(t, (&Service{Skip: []string{name}}).runs(name), name)
+	}
+	for _, name := range []string{"AbortedInput", "NewGroup", "CleanStop", "StopWithoutStore", "StopInOutage"} {
+		require.False(t, new(Service).runs(name), name)
+		require.True(t, (&Service{Strict: true}).runs(name), name)
+		require.False(t, (&Service{Strict: true, Skip: []string{name}}).runs(name), name)
+	}
+	require.False(t, (&Service{Skip: []string{"BrokerRestart"}}).runs("LongOutage"))
+}
+
 func TestChurnNeedsItsFieldAndFollowsSkip(t *testing.T) {
+	setShort(t, false)
 	s := Service{Churn: true, Out: "out", Skip: []string{"Faults", "Zombie", "LongOutage"}}
-	require.Len(t, s.subtests(), len(new(Service).subtests())+2)
+	require.Len(t, s.subtests(), len(new(Service).subtests())+2) // LongChurn, and MoreFaults as skipped
 	c := (&testbed{conditions: conditions{service: s, profile: profile{joins: true}}}).choices()
 	require.Equal(t, []plan.Condition{plan.SlowCommits, plan.SlowWrites, plan.FailingWrites}, c.Conditions)
 	require.Equal(t, []plan.Event{plan.Start, plan.Stop, plan.Election, plan.Restart, plan.Quiet, plan.NewPartitions}, c.Events)

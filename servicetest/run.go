@@ -24,21 +24,31 @@ import (
 // there must be no other output. A duplicate fails the first two subtests, and an error of an
 // instance fails the first four.
 //
-// With Strict, Faults also tries outages, lost responses and the HTTP status 503. ScaleOut and
-// RollingRestart also hold a call to a store during their event, and these subtests run:
+// Those are all that go test -short runs. Otherwise these run too:
 //
 //	OddInput        a tombstone, a truncated value or a missing field must not stop the service
-//	AbortedInput    it must ignore aborted transactions, and cross gaps in the offsets
-//	NewGroup        it must handle the input that was waiting before its first start
-//	CleanStop       it must repeat nothing after a clean stop
-//	LongOutage      it must recover from a long outage, and stop in time during it
+//	LongOutage      it must recover from an outage of 50 seconds
 //	Acks            it must write with acks=all
+//	Churn           one instance runs through rounds that each combine input, slow or failing
+//	                requests, and an event such as a rebalance
 //
-// With Churn, one instance runs through rounds that each combine input, slow or failing requests, and
-// an event such as a rebalance:
+// So do three parts of other subtests, which [Service.Skip] can name:
 //
-//	Churn           about a dozen rounds; commits must also advance under steady input
-//	LongChurn       all combinations, disturbances of minutes, and leaks; it needs -tags faketime
+//	MoreFaults        Faults also tries outages, lost responses and the HTTP status 503
+//	LongBrokenWrites  the writes of BrokenWrites fail for 12 seconds instead of 3
+//	HeldCalls         ScaleOut and RollingRestart also hold a call to a store during their event
+//
+// Strict adds what a correct service may decline:
+//
+//	AbortedInput      it must ignore aborted transactions, and cross gaps in the offsets
+//	NewGroup          it must handle the input that was waiting before its first start
+//	CleanStop         it must repeat nothing after a clean stop
+//	StopWithoutStore  it must stop within 30 seconds while its store is down
+//	StopInOutage      and while the brokers are down; this is a part of LongOutage
+//
+// With the field Churn, that subtest has about a dozen rounds instead of five, and commits must also advance
+// under steady input. LongChurn then adds all combinations, disturbances of minutes, and leaks. It needs
+// -tags faketime.
 //
 // Run first sends a few records to measure the service's pace. If the first of them gets no correct
 // result, Run reports that and skips the subtests. If a result is missing or wrong without any

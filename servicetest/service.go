@@ -72,26 +72,24 @@ type Service struct {
 	Stored func(t testing.TB, k *fakekafka.Cluster, i int) (got, want int)
 
 	// Ordered requires that the outputs of each key first appear in the order of their inputs. It
-	// compares only outputs that have equal keys too.
+	// compares only outputs that have equal keys too, and fails if it has compared none.
 	Ordered bool
 
-	// ExactlyOnce forbids duplicates even after a disturbance. A duplicate after a write has lost its
-	// connection fails only with Strict, and is otherwise logged as a risk. OddInput allows duplicates,
-	// and so does a run or a round that holds a call to a store.
+	// ExactlyOnce forbids duplicates even after a disturbance. OddInput allows duplicates, and so does a run
+	// or a round that holds a call to a store.
 	ExactlyOnce bool
 
-	// Strict adds the subtests and the faults that some services fail by design; see [Run]. It also
-	// fails an Ordered that has compared nothing.
+	// Strict adds the checks that a correct service may decline; see [Run].
 	Strict bool
 
-	// Churn adds the subtests Churn and LongChurn, in which one instance runs through many random
-	// disturbances; see [Run]. Their seed is 1, unless Options has [fakekafka.Seed], or the environment
-	// variable FAKEKAFKA_CHURN_SEED is a positive number or "random".
+	// Churn runs all rounds of the subtest Churn instead of the first five, and adds LongChurn; see [Run].
+	// Their seed is 1, unless Options has [fakekafka.Seed], or the environment variable
+	// FAKEKAFKA_CHURN_SEED is a positive number or "random".
 	Churn bool
 
-	// Skip names subtests to leave out, so that the test's code shows each accepted risk. If it
-	// names RollingRestart, an instance may also fail at the stop that ends another subtest. Churn
-	// and LongChurn omit the disturbances of the subtests that it names.
+	// Skip names subtests, or parts of them, to leave out, so that the test's code shows each accepted
+	// risk. If it names RollingRestart, an instance may also fail at the stop that ends another subtest.
+	// Churn and LongChurn omit the disturbances of the subtests that it names.
 	Skip []string
 }
 

@@ -3,10 +3,12 @@ package servicetest
 import (
 	"fmt"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
 // A subtest plays a workload. The verdict follows in testbed.finish.
@@ -18,10 +20,12 @@ type subtest struct {
 	runner      runner
 	needs       []need
 	cost        cost // of one run
+	isLong      bool // go test -short skips it
 	isStrict    bool
 	isChurn     bool
-	kafkaGoHint string // for a failure without a cause
-	// withCall is a second run, for Strict and a service that calls another system. It may be nil.
+	follows     []string // it is also skipped if Service.Skip names one of these
+	kafkaGoHint string   // for a failure without a cause
+	// withCall is a second run, which belongs to HeldCalls. It may be nil.
 	withCall *subtest
 }
 
@@ -44,62 +48,83 @@ const (
 	ownCluster runner = iota
 	searchClusters
 	noCluster
+	// A part of other subtests has a name only for Service.Skip. It appears as a subtest if it is skipped.
+	otherSubtests
 )
 
-// subtests is in the order in which they run in turn.
-var subtests = []subtest{{
-	name: "Backlog", play: backlog, role: baseline, cost: cost{2 * time.Second, 2},
-	rules: undisturbedRules,
-}, {
-	name: "Trickle", play: trickle, role: baseline, cost: cost{2 * time.Second, 5},
-	rules: undisturbedRules, needs: []need{needsMembers},
-}, {
-	name: "ScaleOut", play: scaleOut, role: disturbance, cost: cost{5 * time.Second, 4},
-	rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
-	withCall: &subtest{play: rebalanceDuringCall, rules: heldCallRules},
-}, {
-	name: rollingRestartName, play: rollingRestart, role: disturbance, cost: cost{5 * time.Second, 8},
-	rules: deploymentRules, needs: []need{needsMembers},
-	withCall: &subtest{play: stopDuringCall, rules: heldCallRules},
-}, {
-	name: "Zombie", play: zombie, role: disturbance, cost: cost{4 * time.Second, 6},
-	rules: incidentRules, needs: []need{needsMembers},
-}, {
-	name: "BrokerRestart", play: brokerRestart, role: disturbance, cost: cost{12 * time.Second, 5},
-	rules: incidentRules,
-}, {
-	name: "BrokenWrites", play: brokenWrites, role: disturbance, cost: cost{5 * time.Second, 6},
-	rules: uncertainWriteRules, needs: []need{needsWrites},
-}, {
-	name: "Faults", play: inWaves, role: disturbance, runner: searchClusters, cost: cost{4 * time.Second, 2},
-	rules: incidentRules, // see also faultSearch.rulesOf
-}, {
-	name: "OddInput", play: oddInput, role: special, isStrict: true, cost: cost{time.Second, 12},
-	rules: rules{duplicates: ignored, ignoresWrongResults: true, ignoresCommits: true, ignoresRemovals: true},
-}, {
-	name: "AbortedInput", play: abortedInput, role: special, isStrict: true, cost: cost{time.Second, 4},
-	kafkaGoHint: "kafka-go cannot discard aborted records; " + report.SkipAbortedInput,
-	rules:       undisturbedRules,
-}, {
-	name: "NewGroup", play: newGroup, role: special, isStrict: true, cost: cost{time.Second, 2},
-	rules: rules{requiresEarlyInput: true},
-}, {
-	name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
-	rules: rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
-}, {
-	name: "LongOutage", play: longOutage, role: disturbance, isStrict: true, cost: cost{longOutageTime + 5*time.Second, 5},
-	rules: rules{duplicates: excused, restarts: afterError, timesStop: true},
-}, {
-	name: "Acks", runner: noCluster, role: baseline, isStrict: true,
-}, {
-	name: "Churn", play: shortChurn, role: disturbance, isChurn: true, cost: cost{time.Minute, 30},
-	rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true}, // see also rulesOfRound
-}, {
-	name: "LongChurn", play: longChurn, role: disturbance, isChurn: true, needs: []need{needsVirtualTime},
-	rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true, allowsExpiry: true},
-}}
+// subtests returns all, in the order in which they run in turn.
+func subtests() []subtest {
+	return []subtest{{
+		name: "Backlog", play: backlog, role: baseline, cost: cost{2 * time.Second, 2},
+		rules: undisturbedRules,
+	}, {
+		name: "Trickle", play: trickle, role: baseline, cost: cost{2 * time.Second, 5},
+		rules: undisturbedRules, needs: []need{needsMembers},
+	}, {
+		name: "ScaleOut", play: scaleOut, role: disturbance, cost: cost{5 * time.Second, 4},
+		rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
+		withCall: &subtest{play: rebalanceDuringCall, rules: heldCallRules},
+	}, {
+		name: rollingRestartName, play: rollingRestart, role: disturbance, cost: cost{5 * time.Second, 8},
+		rules: deploymentRules, needs: []need{needsMembers},
+		withCall: &subtest{play: stopDuringCall, rules: heldCallRules},
+	}, {
+		name: "Zombie", play: zombie, role: disturbance, cost: cost{4 * time.Second, 6},
+		rules: incidentRules, needs: []need{needsMembers},
+	}, {
+		name: "BrokerRestart", play: brokerRestart, role: disturbance, cost: cost{12 * time.Second, 5},
+		rules: incidentRules,
+	}, {
+		name: "BrokenWrites", play: brokenWrites, role: disturbance, cost: cost{5 * time.Second, 6},
+		rules: uncertainWriteRules, needs: []need{needsWrites},
+	}, {
+		name: "Faults", play: inWaves, role: disturbance, runner: searchClusters, cost: cost{4 * time.Second, 2},
+		rules: incidentRules, // see also faultSearch.rulesOf
+	}, {
+		name: "OddInput", play: oddInput, role: special, isLong: true, cost: cost{time.Second, 12},
+		rules: rules{duplicates: ignored, ignoresWrongResults: true, ignoresCommits: true, ignoresRemovals: true},
+	}, {
+		name: "AbortedInput", play: abortedInput, role: special, isStrict: true, cost: cost{time.Second, 4},
+		kafkaGoHint: "kafka-go cannot discard aborted records; " + report.SkipAbortedInput,
+		rules:       undisturbedRules,
+	}, {
+		name: "NewGroup", play: newGroup, role: special, isStrict: true, cost: cost{time.Second, 2},
+		rules: rules{requiresEarlyInput: true},
+	}, {
+		name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
+		rules: rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
+	}, {
+		name: "StopWithoutStore", play: stopWithoutStore, role: disturbance, isStrict: true, cost: cost{5 * time.Second, 3},
+		rules: storeOutageRules, needs: []need{needsCalls}, follows: []string{moreFaultsName},
+	}, {
+		name: "LongOutage", play: longOutage, role: disturbance, isLong: true, cost: cost{longOutageTime + 5*time.Second, 5},
+		rules: rules{duplicates: excused, restarts: afterError, timesStop: true}, follows: []string{"BrokerRestart"},
+	}, {
+		name: "Acks", runner: noCluster, role: baseline, isLong: true,
+	}, {
+		name: "Churn", play: shortChurn, role: disturbance, isLong: true, isChurn: true, cost: cost{time.Minute, 30},
+		rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true}, // see also rulesOfRound
+	}, {
+		name: "LongChurn", play: longChurn, role: disturbance, isLong: true, isChurn: true, needs: []need{needsVirtualTime},
+		rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true, allowsExpiry: true},
+	}, {
+		name: moreFaultsName, runner: otherSubtests, isLong: true, follows: []string{"Faults"},
+	}, {
+		name: longBrokenWritesName, runner: otherSubtests, isLong: true,
+	}, {
+		name: heldCallsName, runner: otherSubtests, isLong: true,
+	}, {
+		name: stopInOutageName, runner: otherSubtests, isStrict: true,
+	}}
+}
 
-const rollingRestartName = "RollingRestart"
+const (
+	rollingRestartName   = "RollingRestart"
+	moreFaultsName       = "MoreFaults"
+	longBrokenWritesName = "LongBrokenWrites"
+	heldCallsName        = "HeldCalls"
+	stopInOutageName     = "StopInOutage"
+)
 
 // A need returns why a subtest cannot apply to the service, or "".
 type need func(*suite) string
@@ -125,6 +150,13 @@ func needsWrites(s *suite) string {
 	return "the service writes to no topic"
 }
 
+func needsCalls(s *suite) string {
+	if s.profile.calls != 0 {
+		return ""
+	}
+	return "the service makes no call through package external or Process.Step"
+}
+
 func needsVirtualTime(*suite) string {
 	if faketime.Enabled {
 		return ""
@@ -134,8 +166,8 @@ func needsVirtualTime(*suite) string {
 
 // whySkipped returns why a subtest does not run, or "".
 func (s *suite) whySkipped(sub subtest) string {
-	if slices.Contains(s.service.Skip, sub.name) {
-		return "Service.Skip names it"
+	if why := s.service.whyLeftOut(sub); why != "" {
+		return why
 	}
 	for _, need := range sub.needs {
 		if why := need(s); why != "" {
@@ -146,21 +178,60 @@ func (s *suite) whySkipped(sub subtest) string {
 }
 
 func subtestNames() (names []string) {
-	for _, sub := range subtests {
+	for _, sub := range subtests() {
 		names = append(names, sub.name)
 	}
 	return names
 }
 
-// subtests returns those that apply with the service's settings of Strict and Churn. It includes the
-// skipped ones.
+// isShort is testing.Short, which tests replace.
+var isShort = testing.Short
+
+// whyLeftOut returns why the user has chosen not to run a subtest, or "".
+func (s *Service) whyLeftOut(sub subtest) string {
+	isSkipped := func(name string) bool { return slices.Contains(s.Skip, name) }
+	switch followed := slices.IndexFunc(sub.follows, isSkipped); {
+	case isSkipped(sub.name):
+		return "Service.Skip names it"
+	case followed >= 0:
+		return "Service.Skip names " + sub.follows[followed]
+	case (sub.isLong || sub.isStrict) && isShort():
+		return "go test -short leaves it out"
+	}
+	return ""
+}
+
+// selects reports whether the service's settings of Strict and Churn include a subtest.
+func (s *Service) selects(sub subtest) bool {
+	return (!sub.isStrict || s.Strict) && (sub.name != "LongChurn" || s.Churn)
+}
+
+// runs reports whether the user's choices include the subtest with a name.
+func (s *Service) runs(name string) bool {
+	return slices.ContainsFunc(subtests(), func(sub subtest) bool { return sub.name == name && s.selects(sub) && s.whyLeftOut(sub) == "" })
+}
+
+// subtests returns those that Run reports. It includes the skipped ones.
 func (s *Service) subtests() []subtest {
-	return slices.DeleteFunc(slices.Clone(subtests), func(sub subtest) bool {
-		return (sub.isStrict && !s.Strict) || (sub.isChurn && !s.Churn)
+	return slices.DeleteFunc(subtests(), func(sub subtest) bool {
+		return !s.selects(sub) || (sub.runner == otherSubtests && s.runs(sub.name))
 	})
 }
 
 // holdsCalls reports whether a subtest has its second run.
 func (s *suite) holdsCalls(sub subtest) bool {
-	return sub.withCall != nil && s.service.Strict && s.profile.calls != 0
+	return sub.withCall != nil && s.service.runs(heldCallsName) && s.profile.calls != 0
+}
+
+// adviseSkip names the entry of Service.Skip that accepts the problems of a subtest or a part.
+func adviseSkip(name string, problems ...*report.Problem) {
+	advice := fmt.Sprintf("to accept this, add %q to Service.Skip", name)
+	if slices.Contains([]string{moreFaultsName, longBrokenWritesName, heldCallsName}, name) {
+		advice = fmt.Sprintf("if the service parks records where the test cannot see them, add %q to Service.Skip", name)
+	}
+	for _, p := range problems {
+		if p.Kind != verdict.OutOfTime && p.Kind != verdict.Misuse {
+			p.Facts = append(p.Facts, advice)
+		}
+	}
 }

@@ -125,8 +125,13 @@ func (s *suite) run(t *testing.T, sub subtest) {
 		if o.has(verdict.OutOfTime) {
 			o.runs = s.runsOf(sub)
 		} else if s.holdsCalls(sub) && !hasEnded {
-			o.add(s.onCluster(ctx, t, *sub.withCall, testing.Verbose()))
+			held := s.onCluster(ctx, t, *sub.withCall, testing.Verbose())
+			adviseSkip(heldCallsName, held.problems...)
+			o.add(held)
 		}
+	}
+	if sub.isLong {
+		adviseSkip(sub.name, slices.DeleteFunc(slices.Clone(o.problems), func(p *report.Problem) bool { return p.Kind == verdict.SlowStop })...)
 	}
 	s.print(t, sub, o)
 	if o.skipped {

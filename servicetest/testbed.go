@@ -44,7 +44,8 @@ type testbed struct {
 	gap        time.Duration // the least time between two such sends
 	sentAt     time.Time
 	past       []pastRules
-	isSettling bool // it is waiting for a stable group
+	part       string // the name in Service.Skip of the part that is running, or ""
+	isSettling bool   // it is waiting for a stable group
 
 	afterObserve func() // each step calls it; may be nil
 }

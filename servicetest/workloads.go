@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the workloads that do not need Service.Strict.
+// This file has the workloads that go test -short runs too.
 
 func backlog(b *testbed) {
 	b.commitFirstOffsets()
@@ -27,7 +27,7 @@ func backlog(b *testbed) {
 	b.event("a few inputs had followed the backlog, and nothing was disturbed")
 	b.input.SendToAll(1) // a full batch must not be its last
 	b.awaitDone()
-	if b.service.Strict && b.service.Ordered && !b.checker.Summary().ComparedOrder && b.input.SendRepeatedKey() {
+	if b.service.Ordered && !b.checker.Summary().ComparedOrder && b.input.SendRepeatedKey() {
 		b.awaitDone() // the backlog of a slow service may be too short to repeat a key
 	}
 	b.checkRisks()
@@ -35,16 +35,12 @@ func backlog(b *testbed) {
 
 // checkRisks logs what can go wrong in production although the test has passed.
 func (b *testbed) checkRisks() {
-	const unordered = "cannot check Service.Ordered, because no two inputs with one key had outputs with one key"
 	counts := b.checker.Summary()
-	if writes := b.observer.Settings(); writes.WeakTopic != "" {
-		b.logRisk(weakAcks, writes.WeakTopic, writes.WeakAcks)
-	}
-	switch isUnchecked := b.service.Ordered && !counts.ComparedOrder; {
-	case isUnchecked && b.service.Strict:
-		b.conclude(&report.Problem{Kind: verdict.Risk, Headline: unordered})
-	case isUnchecked:
-		b.logRisk(unordered)
+	if b.service.Ordered && !counts.ComparedOrder {
+		b.conclude(&report.Problem{
+			Kind: verdict.Risk, Headline: "cannot check Service.Ordered, because no two inputs with one key had outputs with one key",
+			Facts: []string{"let the keys of Service.Input repeat, or omit Ordered if the service changes the keys"},
+		})
 	}
 	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
 		b.logRisk("cannot check the dead letters, because %s", b.whyNoneIsParked())
@@ -175,11 +171,14 @@ func outage(b *testbed, length time.Duration, during func(busy string)) {
 // that loses a record too.
 func brokenWrites(b *testbed) {
 	length := 3 * time.Second
-	if b.service.Strict {
+	if b.service.runs(longBrokenWritesName) {
 		length = briefOutage
 	}
 	writes := func() *fakekafka.FaultRule { return b.k.On(fakekafka.Produce).From("a").Optional() }
 	breakWrites := func(d time.Duration, rules ...*fakekafka.FaultRule) {
+		if b.part = ""; d == briefOutage {
+			b.part = longBrokenWritesName
+		}
 		for range b.profile.inputFor(time.Second/4, 1, 3) {
 			b.input.SendToAllValid()
 		}

@@ -12,6 +12,7 @@ type Choices struct {
 	Conditions []Condition
 	Events     []Event
 	Refusals   []Condition   // those that may use error responses
+	NoStalls   bool          // a slow call is never held
 	MinLength  time.Duration // of a condition, so that the timers of the service fire during it
 }
 
@@ -92,6 +93,7 @@ func (c Choices) drawDetails(random *rand.Rand, r Round, index int, isLong bool)
 	case isLong && random.IntN(2) == 0:
 		r.Length = max(r.Length, longLength)
 	}
+	r.IsStall = r.IsStall && !c.NoStalls
 	if r.Input == Stream && r.Condition != Healthy { // a stream needs time to pile up
 		r.Lead += c.MinLength + time.Second
 	}

@@ -8,16 +8,12 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/exitnote"
-	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
-// This file has the subtests that need Service.Strict, because some services fail them by design.
+// This file has the subtests that check unusual input, or one setting of the client.
 
 // oddInput sends variants. One may remove the effect of an earlier input.
 func oddInput(b *testbed) {
@@ -91,44 +87,6 @@ func cleanStop(b *testbed) {
 	}
 }
 
-const (
-	longOutageTime   = 50 * time.Second // franz-go retries for up to 45 s
-	defaultStopLimit = 30 * time.Second // the default of Kubernetes
-)
-
-// franzLeave is the function in which franz-go's Close waits for the brokers.
-const franzLeave = goroutines.FranzGo + "pkg/kgo.(*Client).LeaveGroupContext"
-
-// longOutage stops the busy instance and starts it again, while the idle one must outlast the outage.
-func longOutage(b *testbed) {
-	outage(b, longOutageTime, func(busy string) {
-		b.linger(time.Second, never) // its requests have begun to fail
-		app, stopped := b.apps[busy], make(chan struct{})
-		b.event("instance %q was told to stop during an outage of %s, and was then started again", busy, longOutageTime)
-		go func() {
-			defer close(stopped)
-			_ = app.Stop()
-		}()
-		b.t.Cleanup(func() { <-stopped })
-		if !b.linger(b.stopLimit, func() bool { return concurrent.Closed(stopped) }) {
-			p := &report.Problem{
-				Kind: verdict.SlowStop, Instance: busy,
-				Headline: fmt.Sprintf("instance %q has not returned within %s of its stop, which began while the brokers were unreachable", busy, b.stopLimit),
-				Facts:    []string{fmt.Sprintf("to accept a slower stop, put a WaitLimit above %s in Service.Options", b.stopLimit)},
-			}
-			if label, _ := core.Of(b.k).Resources(app.Process()); label.IsIn(franzLeave) {
-				p.Cause = report.SlowCloseOfFranzGo
-			}
-			w := diagnose.Wait{For: diagnose.ProcessesOnly, Process: b.k.Name(busy), Unfinished: true}
-			b.reportWait(p, nil, w, nil)
-			app.Crash()
-		}
-		<-stopped
-		_ = app.Restart()
-		b.event("all brokers refused connections for %s", longOutageTime)
-	})
-}
-
 // checkAcks checks the writes of the probe.
 func (s *suite) checkAcks(t *testing.T) outcome {
 	switch writes := s.profile.requests; {
@@ -137,10 +95,8 @@ func (s *suite) checkAcks(t *testing.T) outcome {
 	case !writes.HasWritten:
 		t.Skip("cannot check, because the service has written to no topic in the probe")
 	case writes.WeakTopic != "":
-		headline := fmt.Sprintf(weakAcks+"; use acks=all", writes.WeakTopic, writes.WeakAcks)
+		headline := fmt.Sprintf("the service writes to %s with acks=%d, so the failure of a leader can lose output; use acks=all", writes.WeakTopic, writes.WeakAcks)
 		return outcome{problems: []*report.Problem{{Kind: verdict.Risk, Signature: "acks", Headline: headline}}}
 	}
 	return outcome{}
 }
-
-const weakAcks = "the service writes to %s with acks=%d, so the failure of a leader can lose output"
