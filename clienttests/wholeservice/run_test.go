@@ -5,6 +5,7 @@ package wholeservice
 import (
 	"context"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -36,6 +37,7 @@ type run struct {
 	want   []string // regular expressions for the output
 	not    string   // a regular expression that it must not match; may be empty
 	panics bool
+	short  bool   // it runs with -short, and skips does not count what that leaves out
 	bugs   int    // if it has several
 	env    string // a variable for the child; may be empty
 	// inRealTime makes the run part of the test without the tag faketime, and of no other.
@@ -83,6 +85,10 @@ func churnWithTLS(t *testing.T, s *servicetest.Service) {
 	s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
 }
 
+func skipping(names ...string) func(*testing.T, *servicetest.Service) {
+	return func(_ *testing.T, s *servicetest.Service) { s.Skip = names }
+}
+
 func strict(_ *testing.T, s *servicetest.Service) { s.Strict = true }
 
 // invalidFirst makes the first input the only invalid one of a relay.
@@ -92,20 +98,14 @@ func invalidFirst(_ *testing.T, s *servicetest.Service) {
 	s.Output = func(i int) []fakekafka.Record { return output(max(7, 10*i+2)) }
 }
 
-func strictWithInvalidFirst(t *testing.T, s *servicetest.Service) {
-	strict(t, s)
-	invalidFirst(t, s)
-}
-
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}, only: "Backlog|Trickle|ScaleOut"},
 	{name: "slower than the default limit", relay: relay{commitDelay: 13 * time.Second}, only: "none", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
 	}},
 	{name: "slow start", relay: relay{startup: 14 * time.Second}, only: "Backlog|Trickle|ScaleOut"},
-	{name: "commits every 5 s", relay: relay{autoCommits: true, latest: true},
-		want: []string{`risk: .*acks=1`, `risk: .*latest offset`,
-			`3 risks:\n( +(Backlog: .*acks=1|Backlog: .*dead letters|Trickle: .*latest offset).*\n){3}--- PASS`}},
+	{name: "commits every 5 s", relay: relay{autoCommits: true, latest: true}, change: skipping("Acks"), skips: 1,
+		want: []string{`risk: .*latest offset`}},
 	{name: "several members", relay: relay{extraMembers: 2, latest: true}},
 	{name: "static, and parks", relay: relay{static: true, parks: true}},
 	{name: "static under KIP-848, and fails at its error", relay: relay{static: true, kip848: true, failsAtUnreleased: true}},
@@ -126,10 +126,10 @@ var runs = []run{
 		}
 	}},
 	{name: "no member", relay: relay{standalone: true}, skips: 4, want: []string{`but does not join it`}},
-	{name: "TLS, brokers and a data directory", inRealTime: true, relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
+	{name: "TLS, brokers and a data directory", inRealTime: true, short: true, relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()), fakekafka.NoProcessErrors())
 	}},
-	{name: "one partition in memory", inRealTime: true, relay: relay{adapter: true}, skips: 1, want: []string{`only one partition of in`},
+	{name: "one partition in memory", inRealTime: true, short: true, relay: relay{adapter: true}, skips: 1, want: []string{`only one partition of in`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			s.Options = append(s.Options[1:], fakekafka.Topic("in", 1), fakekafka.InMemoryNetwork())
 		}},
@@ -152,9 +152,9 @@ var runs = []run{
 		}
 	}},
 	{name: "Setenv", only: "Backlog|Trickle|Faults", change: callsSetenv, want: []string{`in turn, because t.Setenv affects the whole process`}},
-	{name: "waits for its minimum bytes", inRealTime: true, relay: relay{minBytes: 1 << 20}, only: "Faults",
+	{name: "waits for its minimum bytes", inRealTime: true, short: true, relay: relay{minBytes: 1 << 20}, only: "Faults",
 		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes; .*lower MinBytes`}},
-	{name: "has lowered its minimum bytes", inRealTime: true, relay: relay{minBytes: 1}, only: "Faults", not: `each fetch waits`},
+	{name: "has lowered its minimum bytes", inRealTime: true, short: true, relay: relay{minBytes: 1}, only: "Faults", not: `each fetch waits`},
 	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
 	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true},
 		change: func(t *testing.T, s *servicetest.Service) {
@@ -164,9 +164,19 @@ var runs = []run{
 	{name: "accepted risks", relay: relay{autoCommits: true, latest: true}, only: "Acks|NewGroup|CleanStop", skips: 2,
 		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.Skip = true, []string{"Acks", "NewGroup"} }},
 	{name: "exits at a lost write", relay: relay{exitsAtLostWrite: true}, only: "BrokenWrites"},
-	{name: "an HTTP status needs Strict", relay: relay{ignoresStatus: true}, only: "Faults"},
+	{name: "an HTTP status needs MoreFaults", relay: relay{ignoresStatus: true}, only: "Faults", change: skipping("MoreFaults"), skips: 1},
+	{name: "-short reports the rest as skipped", relay: relay{ignoresStatus: true, autoCommits: true}, short: true,
+		want: []string{`SKIP: TestWholeService/Acks`, `SKIP: TestWholeService/MoreFaults`, `SKIP: TestWholeService/Churn`}},
+	{name: "a slow stop in an outage needs Strict", only: "LongOutage"},
+	{name: "accepted slow stop, by its name", only: "Outage", skips: 1,
+		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.Skip = true, []string{"StopInOutage"} }},
+	{name: "stops while its store is down", change: sink{retries: true}.strictly, only: "StopWithoutStore", want: []string{`PASS: TestWholeService/StopWithoutStore`}},
+	{name: "a dropped batch needs HeldCalls", only: "ScaleOut|HeldCalls", skips: 1, change: func(t *testing.T, s *servicetest.Service) {
+		sink{dropsAtRevoke: true}.replace(t, s)
+		s.Skip = []string{"HeldCalls"}
+	}},
 	{name: "drops stale input", relay: relay{hasInvalid: true, dropsStale: true}, only: "BrokenWrites", want: []string{` 1 parked`}, change: invalidFirst},
-	{name: "parks its first input with acks=all", relay: relay{hasInvalid: true}, change: strictWithInvalidFirst, only: "Acks"},
+	{name: "parks its first input with acks=all", relay: relay{hasInvalid: true}, change: invalidFirst, only: "Acks"},
 	{name: "a clean stop of one member", change: strict, only: "CleanStop", not: `cannot check`},
 	{name: "a clean stop with a late member", relay: relay{extraMembers: 1, commitDelay: 400 * time.Millisecond}, change: strict, only: "CleanStop",
 		want: []string{`cannot check for duplicates`}},
@@ -181,8 +191,6 @@ var runs = []run{
 				return members.Wait()
 			})(t, s)
 		}},
-	{name: "a resent write is a risk", relay: relay{resendsWrites: true}, only: "BrokenWrites", want: []string{`risk: .*duplicate output.*after the broker stored it`},
-		change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true }},
 	{name: "accepted error at shutdown", relay: relay{failsAtShutdown: true}, only: "ScaleOut|Faults",
 		change: func(_ *testing.T, s *servicetest.Service) { s.Skip = []string{"RollingRestart"} }},
 	{name: "accepted slow stop", only: "LongOutage", change: func(_ *testing.T, s *servicetest.Service) {
@@ -227,18 +235,20 @@ var runs = []run{
 	{name: "drops a lost dead letter, after a slow probe", relay: relay{hasInvalid: true, parksSlowly: true, dropsLostLetter: true}, only: "BrokenWrites", fails: true,
 		want: []string{`input 7 .* has no dead letter`, `event: each write of a dead letter`}},
 
-	// These need Strict.
+	// The rest is beyond -short.
 	{name: "resends a write", relay: relay{resendsWrites: true}, only: "BrokenWrites", fails: true, want: []string{`duplicate output, although ExactlyOnce`},
-		change: func(_ *testing.T, s *servicetest.Service) { s.Strict, s.ExactlyOnce = true, true }},
+		change: func(_ *testing.T, s *servicetest.Service) { s.ExactlyOnce = true }},
+	{name: "hangs while its store is down", change: sink{retries: true, ignoresStop: true}.strictly, only: "StopWithoutStore", fails: true,
+		want: []string{`has not returned within 30s of its stop, which began while its store was down`, `add "StopWithoutStore" to Service.Skip`}},
 	{name: "drops a batch at a stop", inRealTime: true, change: sink{dropsAtStop: true}.replace, only: "RollingRestart", fails: true,
 		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
 	{name: "drops a batch in a rebalance", change: sink{dropsAtRevoke: true}.replace, only: "ScaleOut", fails: true,
-		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`}},
+		want: []string{anInput + `has no effect in the store; instance "[ab]" committed past it`, `add "HeldCalls" to Service.Skip`}},
 	{name: "repeats an old effect", change: sink{repeatsInB: true}.replace, only: "ScaleOut", fails: true,
 		want: []string{`duplicate effect.*\s+event: instance "b" had started`, `afterwards:\s+sink_test.go:\d+: failed: true`}},
-	{name: "ignores a status", relay: relay{ignoresStatus: true}, change: strict, only: "Faults", fails: true,
-		want: []string{anInput + `has no output`, `event: a received 503`}},
-	{name: "fails at a tombstone", relay: relay{failsAtTombstone: true}, change: strict, only: "OddInput", fails: true,
+	{name: "ignores a status", relay: relay{ignoresStatus: true}, only: "Faults", fails: true,
+		want: []string{`add "MoreFaults" to Service.Skip`, anInput + `has no output`, `event: a received 503`}},
+	{name: "fails at a tombstone", relay: relay{failsAtTombstone: true}, only: "OddInput", fails: true,
 		want: []string{`process "a": no value\n.*event: a record with a null value \(a tombstone\) had arrived: "key-\d"=null`}},
 	{name: "reads aborted input", change: strict, only: "AbortedInput", fails: true, want: []string{`although its transaction was aborted`, `it needs the isolation level read_committed`}},
 	{name: "waits at a gap", relay: relay{isStrict: true, waitsAtGap: true}, only: "AbortedInput", fails: true, want: []string{`event: .*gaps from compaction`},
@@ -250,10 +260,10 @@ var runs = []run{
 	{name: "repeats after a stop", relay: relay{autoCommits: true, skipsFinalCommit: true}, change: strict, only: "CleanStop", fails: true,
 		want: []string{`has a duplicate output, although its instance had finished it before a clean stop`}},
 	{name: "hangs in an outage", change: strict, only: "LongOutage", fails: true, want: []string{`has not returned within 30s of its stop`, `ProduceSync`, `WaitLimit above 30s`}},
-	{name: "weak acks", relay: relay{autoCommits: true}, change: strict, only: "Acks", fails: true, want: []string{`writes to out with acks=1.*; use acks=all`}},
-	{name: "parks its first input with weak acks", relay: relay{hasInvalid: true, parksWeakly: true}, change: strictWithInvalidFirst, only: "Acks", fails: true,
+	{name: "weak acks", relay: relay{autoCommits: true}, only: "Acks", fails: true, want: []string{`add "Acks" to Service.Skip`, `writes to out with acks=1.*; use acks=all`}},
+	{name: "parks its first input with weak acks", relay: relay{hasInvalid: true, parksWeakly: true}, change: invalidFirst, only: "Acks", fails: true,
 		want: []string{`writes to dead with acks=1.*; use acks=all`}},
-	{name: "compares no order", relay: relay{changesKeys: true}, change: strict, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
+	{name: "compares no order", relay: relay{changesKeys: true}, only: "Backlog", fails: true, want: []string{`servicetest: cannot check Service.Ordered`}},
 
 	// A failure that loses nothing hides no loss.
 	{name: "a loss and a missing leave", relay: relay{ignoresRejection: true, neverLeaves: true}, change: inTurn, only: "RollingRestart|Faults",
@@ -317,10 +327,10 @@ func checkAll(t *testing.T, runs []run) {
 	wg.Wait()
 }
 
-var panics = run{name: "panics at a tombstone", relay: relay{panicsAtTombstone: true}, change: strict, only: "OddInput"}
+var panics = run{name: "panics at a tombstone", relay: relay{panicsAtTombstone: true}, only: "OddInput"}
 
 func (r run) command(t *testing.T, flags ...string) *exec.Cmd {
-	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")...)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], append(flags, fmt.Sprint("-test.short=", r.short), "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")...)
 	cmd.Env = append(os.Environ(), runVariable+"="+r.name)
 	if r.env != "" {
 		cmd.Env = append(cmd.Env, r.env)
@@ -333,7 +343,7 @@ func (r run) check(t *testing.T) {
 	out := string(output)
 	t.Log(out)
 	require.Equal(t, r.fails, err != nil, "whether it fails")
-	assert.Equal(t, r.skips, strings.Count(out, "--- SKIP"), "skipped subtests")
+	assert.Equal(t, r.skips, strings.Count(out, "--- SKIP")-strings.Count(out, "-short leaves it out"), "skipped subtests")
 	assert.Equal(t, r.panics, strings.Contains(out, "panic: "), "whether it panics")
 	if r.not != "" {
 		assert.NotRegexp(t, r.not, out)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -20,6 +21,7 @@ import (
 // A sink looks up each batch of "in", and then stores it with a second call. Its zero value is correct.
 type sink struct {
 	dropsAtStop, dropsAtRevoke bool // the batch whose call was canceled
+	retries, ignoresStop       bool // a failed lookup, and also after the stop
 	repeatsInB                 bool // instance b stores input 0 again
 }
 
@@ -35,9 +37,9 @@ func (d *table) add(value string, n int) int {
 	return d.rows[value]
 }
 
-// replace makes s describe the sink, with Strict.
+// replace makes s describe the sink.
 func (c sink) replace(_ *testing.T, s *servicetest.Service) {
-	s.Out, s.Output, s.DeadLetter, s.Ordered, s.Strict, s.ExactlyOnce = "", nil, "", false, true, c.repeatsInB
+	s.Out, s.Output, s.DeadLetter, s.Ordered, s.ExactlyOnce = "", nil, "", false, c.repeatsInB
 	s.Setup = func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
 		t.Cleanup(func() { t.Log("failed:", t.Failed()) })
 		d := &table{rows: map[string]int{}}
@@ -46,6 +48,11 @@ func (c sink) replace(_ *testing.T, s *servicetest.Service) {
 			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error { return c.run(ctx, p, d) })
 		}
 	}
+}
+
+func (c sink) strictly(t *testing.T, s *servicetest.Service) {
+	c.replace(t, s)
+	s.Strict = true
 }
 
 func (c sink) run(ctx context.Context, p *fakekafka.Process, d *table) error {
@@ -88,6 +95,14 @@ func (c sink) store(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, d
 	d.mu.Lock() // Stored needs this lock too
 	err := p.Step("lookup", func() error { return nil })
 	d.mu.Unlock()
+	retrying := ctx
+	if c.ignoresStop {
+		retrying = p.Context()
+	}
+	for c.retries && err != nil && retrying.Err() == nil {
+		pause(retrying, time.Second)
+		err = p.Step("lookup", func() error { return nil })
+	}
 	if err != nil {
 		return err
 	}
