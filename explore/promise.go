@@ -39,7 +39,8 @@ type Promise struct {
 	// DeadLetter is the topic in which the application parks records, or several topics separated by
 	// commas. A record that is parked there is not missing. The parked record may be the output record,
 	// the input record that it is made from, or an envelope around one of them. An envelope is JSON, or is
-	// encoded with the test's schema registry.
+	// encoded with the test's schema registry. An input that is a JSON object may have added fields, if it
+	// keeps its key.
 	//
 	// The records that a run without faults parks must be parked in every run. [ExactlyOnce] allows a
 	// record to be written or parked, but not both and not twice.

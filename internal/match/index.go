@@ -265,7 +265,7 @@ func appendJSON(dst []byte, template, v any) []byte {
 	case string:
 		return appendBytes(append(dst, 's'), []byte(v))
 	case json.Number:
-		return appendBytes(append(dst, 'n'), []byte(canonicalNumber(v)))
+		return appendBytes(append(dst, 'n'), []byte(CanonicalNumber(v)))
 	case bool:
 		return fmt.Append(dst, v)
 	}

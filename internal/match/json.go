@@ -89,8 +89,8 @@ func parseJSON(text []byte) (root any, err error) {
 	return root, nil
 }
 
-// canonicalNumber spells equal numbers identically without rounding, so 64-bit IDs stay distinct.
-func canonicalNumber(n json.Number) string {
+// CanonicalNumber spells equal numbers identically without rounding, so 64-bit IDs stay distinct.
+func CanonicalNumber(n json.Number) string {
 	mantissa, exponent, hasExponent := strings.Cut(strings.ToLower(string(n)), "e")
 	var exp int64
 	if hasExponent {
@@ -153,7 +153,7 @@ func compareJSON(path []any, want, got any, subset bool, report func(path []any,
 		}
 		return true
 	case json.Number:
-		if g, ok := got.(json.Number); ok && (w == g || canonicalNumber(w) == canonicalNumber(g)) {
+		if g, ok := got.(json.Number); ok && (w == g || CanonicalNumber(w) == CanonicalNumber(g)) {
 			return true
 		}
 	default:

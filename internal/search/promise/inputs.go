@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"bytes"
 	"errors"
 	"slices"
 
@@ -31,31 +30,42 @@ type Inputs struct {
 	// so only in an envelope or a letter without a key, and only if that value has a single key.
 	AnyKey bool
 
-	records []fakekafka.Record
-	byValue map[string][]int
+	records   []fakekafka.Record
+	byValue   map[string][]int
+	byContent map[keyAndValue][]int
+	objects   objectIndex // it has the first of equal inputs
 }
+
+type keyAndValue struct{ key, value string }
 
 // Add adds a record. Its index is the number of earlier calls.
 func (x *Inputs) Add(r fakekafka.Record) {
 	if x.byValue == nil {
-		x.byValue = map[string][]int{}
+		x.byValue, x.byContent, x.objects = map[string][]int{}, map[keyAndValue][]int{}, objectIndex{}
 	}
-	value := ValueText(r.Value)
-	x.byValue[value] = append(x.byValue[value], len(x.records))
+	i, both := len(x.records), keyAndValue{quote(r.Key), ValueText(r.Value)}
+	if x.byContent[both] == nil {
+		x.objects.add(i, r)
+	}
+	x.byValue[both.value] = append(x.byValue[both.value], i)
+	x.byContent[both] = append(x.byContent[both], i)
 	x.records = append(x.records, r)
 }
 
 // Find returns the inputs that a letter equals, or else those that it encloses. Each element of the
 // result has the indexes of inputs with one value. There are several elements if an envelope has
-// the values of several inputs, and its key does not single one of them out.
+// the values of several inputs, and its key does not single one of them out. The caller must not
+// change the elements.
 func (x *Inputs) Find(letter Letter) (found [][]int) {
 	if equal, _ := x.equalTo(letter.Record, letter.Key == nil); len(equal) > 0 {
 		return [][]int{equal}
 	}
 	var withKey [][]int
+	isCopied := x.copiedParts(letter)
 	for _, part := range letter.Payloads() {
 		equal, hasKey := x.equalTo(part, true)
-		if len(equal) == 0 || slices.ContainsFunc(found, func(known []int) bool { return known[0] == equal[0] }) {
+		isKnown := func(known []int) bool { return known[0] == equal[0] }
+		if len(equal) == 0 || isCopied[string(part.Value)] || slices.ContainsFunc(found, isKnown) {
 			continue
 		}
 		found = append(found, equal)
@@ -71,13 +81,9 @@ func (x *Inputs) Find(letter Letter) (found [][]int) {
 
 // equalTo returns the inputs with the value of r, and reports whether they have its key too.
 func (x *Inputs) equalTo(r fakekafka.Record, mayLackKey bool) (equal []int, hasKey bool) {
-	all := x.byValue[ValueText(r.Value)]
-	withKey := func(key []byte) []int {
-		return slices.DeleteFunc(slices.Clone(all), func(i int) bool {
-			other := x.records[i].Key
-			return !bytes.Equal(other, key) || (other == nil) != (key == nil)
-		})
-	}
+	value := ValueText(r.Value)
+	all := x.byValue[value]
+	withKey := func(key []byte) []int { return x.byContent[keyAndValue{quote(key), value}] }
 	if equal := withKey(r.Key); len(equal) > 0 || len(all) == 0 {
 		return equal, true
 	}

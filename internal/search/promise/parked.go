@@ -74,7 +74,8 @@ type origin struct {
 	outputs []string // the IDs of the reference's records that the letter replaces
 }
 
-// originOf tries the input before the output, and the whole letter before its parts.
+// originOf tries the input before the output, and the whole letter before its parts. An
+// annotated input comes last.
 func (d *DeadLetters) originOf(letter Letter, inputs map[position]fakekafka.Record) origin {
 	o, found := d.input(d.inputs.Find(letter))
 	for _, at := range positions(letter.Record) {
@@ -92,6 +93,9 @@ func (d *DeadLetters) originOf(letter Letter, inputs map[position]fakekafka.Reco
 		if !found {
 			o, found = d.output(candidates)
 		}
+	}
+	if !found {
+		o, found = d.input(d.inputs.FindAnnotated(letter))
 	}
 	if !found {
 		return origin{name: d.ref.idOf(letter.Record), key: quote(letter.Key)}

@@ -43,6 +43,7 @@ func TestParkedRecordReplacesOnlyItsOwnOutput(t *testing.T) {
 		"input":       orders[1].With("error", "timeout"),
 		"without key": fk.V(second),
 		"envelope":    fk.KV("x", `{"id":1,"error":"timeout","record":`+second+`}`),
+		"annotated":   fk.KV("ann", `{"id":2,"cents":5,"error":"timeout"}`),
 		"text":        fk.V(fmt.Sprintf(`{"attempts":1,"payload":%q}`, second)),
 		"base64":      fk.V(fmt.Sprintf(`{"payload":%q}`, base64.StdEncoding.EncodeToString([]byte(second)))),
 		"place":       fk.V(`{"source":{"topic":"in","partition":0,"offset":1}}`),
@@ -102,6 +103,13 @@ func TestParkedInputReplacesAllOfItsOutputs(t *testing.T) {
 	p := parked(reference(t, "", slices.Concat(mails, bills)...), "", orders, nil, orders[0])
 	require.Empty(t, p.Missing(slices.Concat(mails[1:], bills[1:])))
 	require.NotEmpty(t, p.Missing(slices.Concat(mails[1:], bills[2:])))
+}
+
+func TestParkedOutputWithAllFieldsOfItsInputReplacesOnlyItself(t *testing.T) {
+	mails, bills := each(`{"id":%d,"cents":5,"kind":"mail"}`), each(`{"id":%d,"cents":5,"kind":"bill"}`)
+	p := parked(reference(t, "", slices.Concat(mails, bills)...), "", orders, nil, mails[0])
+	require.Empty(t, p.Missing(slices.Concat(mails[1:], bills)))
+	require.NotEmpty(t, p.Missing(slices.Concat(mails[1:], bills[1:])))
 }
 
 func TestEqualInputsAreToldApartByTheirPlace(t *testing.T) {
