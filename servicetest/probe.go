@@ -50,6 +50,9 @@ func (s *suite) probe() bool {
 		p.measureCommit(b)
 		stalled = !p.measurePace(b)
 		hasOmitted = b.input.Next() > int(b.checker.Mark())
+		if hasOmitted { // probeInvalid sends every kind of invalid input, and checks the letters
+			b.checker.AllowUnknownLetters()
+		}
 		if len(b.contract.DeadLetters) > 0 && !hasOmitted {
 			b.timeouts = p.extend(b.timeouts)
 			b.input.Send(p.backlog() - b.input.Next())

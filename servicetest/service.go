@@ -42,8 +42,9 @@ type Service struct {
 	Group, In, Out string
 
 	// DeadLetter is the dead-letter topic, or several topics separated by commas. An input is parked if
-	// a record there contains it or its output, or names its topic, partition and offset. After a
-	// disturbance, a parked input is not missing. If the service parks an invalid input among those
+	// a record there contains it or its output, has its key and all of its JSON fields, or names its topic,
+	// partition and offset. Any other form needs DeadLetterOf, and the test fails if no record matches.
+	// After a disturbance, a parked input is not missing. If the service parks an invalid input among those
 	// that Run sends first, it must park it in every subtest.
 	DeadLetter string
 
@@ -56,10 +57,16 @@ type Service struct {
 	// invalid input. It must be a pure function of i, and no record may fit two matchers.
 	Output func(i int) []fakekafka.Record
 
+	// DeadLetterOf, if set, returns matchers for the dead letter of input i. A record in DeadLetter that
+	// fits any of them parks that input. Return them for a valid input too, if the service parks it after a
+	// failure. Return none for a filtered input, because an input with a matcher and without a result must
+	// be parked. It must be a pure function of i, and no record may fit inputs with different values.
+	DeadLetterOf func(i int) []fakekafka.Record
+
 	// Setup, if set, is called for each new cluster before any input or instance. It creates what
 	// belongs to that cluster alone, such as a database, an HTTP server or a schema registry. s is a
 	// copy of the Service, in which Options, Reset and Setup are nil. Setup may set its Start, Stored,
-	// Input and Output, and must change no other field. At most four clusters run at once.
+	// Input, Output and DeadLetterOf, and must change no other field. At most four clusters run at once.
 	Setup func(t testing.TB, k *fakekafka.Cluster, s *Service)
 
 	// Reset, if set, is called for each new cluster before Setup. It empties a database that all
@@ -123,6 +130,8 @@ func (s *Service) validateFunctions() error {
 		return errors.New("Service.Input is nil")
 	case (s.Out == "") != (s.Output == nil):
 		return errors.New("Service.Out and Service.Output must be set together")
+	case s.DeadLetterOf != nil && s.DeadLetter == "":
+		return errors.New("Service.DeadLetterOf is set, but Service.DeadLetter names no topic")
 	case s.Out == "" && s.Stored == nil:
 		return errors.New("there is nothing to check: set Service.Out and Service.Output, or Service.Stored")
 	case s.Ordered && s.Out == "":
@@ -149,9 +158,9 @@ func (s Service) forCluster(t testing.TB, k *fakekafka.Cluster) (Service, error)
 	before, after := reflect.ValueOf(s), reflect.ValueOf(own)
 	for i := range before.NumField() {
 		name := before.Type().Field(i).Name
-		maySet := slices.Contains([]string{"Start", "Stored", "Input", "Output"}, name)
+		maySet := slices.Contains([]string{"Start", "Stored", "Input", "Output", "DeadLetterOf"}, name)
 		if !maySet && !reflect.DeepEqual(before.Field(i).Interface(), after.Field(i).Interface()) {
-			return s, fmt.Errorf("Service.Setup has changed Service.%s; it may set only Start, Stored, Input and Output", name)
+			return s, fmt.Errorf("Service.Setup has changed Service.%s; it may set only Start, Stored, Input, Output and DeadLetterOf", name)
 		}
 	}
 	if err := own.validateFunctions(); err != nil {

@@ -49,6 +49,14 @@ func TestInvalidService(t *testing.T) {
 		"Setup has changed Service.Strict":                             inSetup(func(s *Service) { s.Strict = true }),
 		"Start must return":                                            func(*Service) {},
 
+		"DeadLetter names no topic": func(s *Service) { s.DeadLetter, s.DeadLetterOf = "", s.Output },
+		"DeadLetterOf(0) is invalid": func(s *Service) {
+			s.DeadLetterOf = func(int) []fakekafka.Record { return []fakekafka.Record{fakekafka.JSON("{")} }
+		},
+		"the dead letters of inputs 0 and 1 cannot be told apart": inSetup(func(s *Service) {
+			s.DeadLetterOf = func(int) []fakekafka.Record { return []fakekafka.Record{fakekafka.AnyRecord()} }
+		}),
+
 		"after Service.Setup: Service.Start is nil": inSetup(func(s *Service) { s.Start = nil }),
 		"after Service.Setup: Service.Out and":      inSetup(func(s *Service) { s.Output = nil }),
 		"Setup has changed Service.Options":         inSetup(func(s *Service) { s.Options = valid.Options }),

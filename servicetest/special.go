@@ -17,6 +17,7 @@ import (
 
 // oddInput sends variants. One may remove the effect of an earlier input.
 func oddInput(b *testbed) {
+	b.checker.AllowUnknownLetters() // the letter of a variant may have nothing of its input
 	b.startWorking("a")
 	note := exitnote.Start(os.Stderr) // a panic on a goroutine of the service ends the test binary
 	b.t.Cleanup(note.Discard)

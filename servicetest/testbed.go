@@ -102,7 +102,7 @@ func (b *testbed) setUp() {
 		Partitions: partitions, Matching: traffic.View(b.k, s.Out), Invalid: b.known.invalid,
 		Ordered: s.Ordered && !b.rules.ignoresOrder, RequiresEarlyInput: b.rules.requiresEarlyInput,
 	}
-	source := traffic.Source{Input: s.Input, Output: s.Output}
+	source := traffic.Source{Input: s.Input, Output: s.Output, DeadLetterOf: s.DeadLetterOf}
 	if s.Stored != nil {
 		source.Stored = func(i int) (got, want int) {
 			paced(b.t, b.k, "Stored", func(t testing.TB) { got, want = s.Stored(t, b.k, i) })
@@ -249,6 +249,7 @@ func (b *testbed) finish() {
 	if !b.rules.ignoresRemovals {
 		b.observe(b.checker.Inputs(), nil)
 	}
+	b.requireKnownLetters()
 	if !b.rules.ignoresRemovals && !b.rules.allowsExpiry {
 		b.check(b.checker.Close())
 	}

@@ -162,6 +162,7 @@ func (b *testbed) confirm(why *giveUp, mark verdict.Mark, done func() bool) *giv
 }
 
 func (b *testbed) reportUnfinished(f verdict.Finding, why *giveUp) {
+	b.requireKnownLetters()
 	w := diagnose.Wait{For: diagnose.Commits, Size: 1}
 	if f.Kind == verdict.Lost && len(b.g.Skipped()) > 0 { // only a wait for records explains a skip behind a commit
 		w.For, w.Topic = diagnose.Records, b.service.Out

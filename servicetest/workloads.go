@@ -7,7 +7,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -42,19 +41,7 @@ func (b *testbed) checkRisks() {
 			Facts: []string{"let the keys of Service.Input repeat, or omit Ordered if the service changes the keys"},
 		})
 	}
-	if len(b.contract.DeadLetters) > 0 && counts.Parked == 0 {
-		b.logRisk("cannot check the dead letters, because %s", b.whyNoneIsParked())
-	}
-}
-
-func (b *testbed) whyNoneIsParked() string {
-	if b.checker.Summary().UnmatchedLetters > 0 {
-		return "none of them names or contains an input"
-	}
-	if others := b.observer.OtherTopics(); len(others) > 0 {
-		return "the service has written none; these other topics have records: " + textfmt.JoinFirst(others, textfmt.MaxItems)
-	}
-	return "the service has written none"
+	b.logUncheckedLetters()
 }
 
 func trickle(b *testbed) {

@@ -74,6 +74,8 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 		} else {
 			p.Facts = []string{"both are " + f.Wanted.String()}
 		}
+	case verdict.NoLetterMatches, verdict.SameLetterMatchers, verdict.InvalidLetterMatcher:
+		e.describeLetters(p, f)
 	case verdict.InvalidMatcher:
 		say("Service.Output(%d) is invalid: %v", f.Input.Number, f.Err)
 	}
@@ -156,7 +158,7 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 		p.Facts = append(p.Facts, fmt.Sprintf("wanted in %s: %s", e.Contract.Out, f.Wanted))
 	case f.Rule == verdict.NoLetter:
 		what, p.Symptom.Topic = "has no dead letter", e.Contract.DeadLetters[0]
-		p.Facts = append(p.Facts, "the service parks this input when nothing is disturbed")
+		p.Facts = append(p.Facts, e.whyParked(f.Input))
 	case !f.Input.HasResult():
 		p.Facts = append(p.Facts, "it is filtered or invalid, so it needs only a commit")
 	}
@@ -178,7 +180,7 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 		p.Facts = append(p.Facts, e.retries(f.Input)...)
 	}
 	p.Facts = append(p.Facts, listUnfinished(u))
-	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f))
+	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f)) + orUnknownLetter(u)
 	if u.WasRemoved {
 		p.Cause = "its effect was in " + e.store() + ", and was later removed"
 	} else if u.IsCommitted && !u.IsParked {
@@ -210,9 +212,7 @@ func (e *Evidence) elsewhere(u verdict.Unfinished) (lines []string) {
 	if u.IsParked {
 		lines = append(lines, "it was parked, although nothing disturbed its handling")
 	}
-	if u.UnmatchedLetters > 0 {
-		lines = append(lines, textfmt.Count(u.UnmatchedLetters, "dead letter")+" could not be matched with exactly one input or output")
-	}
+	lines = append(lines, possibleLetters(u)...)
 	if len(e.OtherTopics) > 0 {
 		lines = append(lines, "these topics have records, and are not in Service.Out or Service.DeadLetter: "+textfmt.JoinFirst(e.OtherTopics, textfmt.MaxItems))
 	}

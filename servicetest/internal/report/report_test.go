@@ -144,7 +144,7 @@ func TestEachRule(t *testing.T) {
 	wanted, filtered := &match.Pattern{Key: []byte("key"), Value: []byte("bill")}, input(110)
 	filtered.Effects = 0
 	unfinished := verdict.Unfinished{WithoutResult: []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, WithoutCommit: []int{0}, Sent: 20}
-	parked := verdict.Unfinished{WithoutResult: []int{202}, Sent: 440, IsCommitted: true, IsParked: true, UnmatchedLetters: 2}
+	parked := verdict.Unfinished{WithoutResult: []int{202}, Sent: 440, IsCommitted: true, IsParked: true}
 	removed := verdict.Unfinished{WithoutResult: []int{2}, Sent: 440, IsCommitted: true, WasRemoved: true}
 	e := deployment()
 	e.OtherTopics = []string{"retries"}

@@ -70,7 +70,7 @@ func latestCopy(records []*match.Record, topic string, in *verdict.Input) *match
 		letter := verdict.Letter(r)
 		partition, offset, hasPlace := promise.PlaceIn(topic, letter.Record)
 		isNamed := in.Place() == verdict.Place{Partition: partition, Offset: offset}
-		if (hasPlace && isNamed) || (!hasPlace && len(contents.Find(letter)) > 0) {
+		if (hasPlace && isNamed) || (!hasPlace && len(contents.Find(letter))+len(contents.FindAnnotated(letter)) > 0) {
 			return r
 		}
 	}

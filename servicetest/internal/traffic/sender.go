@@ -22,6 +22,8 @@ type Source struct {
 	Input  func(i int) fakekafka.Record
 	Output func(i int) []fakekafka.Record
 	Stored func(i int) (got, want int)
+
+	DeadLetterOf func(i int) []fakekafka.Record
 }
 
 // A Sender sends the inputs of a service in the order of their numbers. Its methods run on the
@@ -167,13 +169,22 @@ func (s *Sender) SkipTo(hasResult bool) bool {
 	return false
 }
 
-// Expected returns an input with only its number and its outputs.
+// Expected returns an input with only its number and its matchers. If one is for a dead letter, it also
+// has its record, because only equal inputs may share such a matcher.
 func (s *Sender) Expected(i int) verdict.Input {
 	in := verdict.Input{Number: i}
 	if s.source.Output != nil {
 		for _, r := range s.source.Output(i) {
 			in.Outputs = append(in.Outputs, s.cluster.Pattern(r))
 		}
+	}
+	if s.source.DeadLetterOf != nil {
+		for _, r := range s.source.DeadLetterOf(i) {
+			in.Letters = append(in.Letters, s.cluster.Pattern(r))
+		}
+	}
+	if len(in.Letters) > 0 {
+		in.Record = s.source.Input(i)
 	}
 	return in
 }

@@ -24,6 +24,13 @@ type Checker struct {
 	byPattern map[*match.Pattern]*output
 	order     promise.Order
 
+	letterCatalog     *match.Catalog
+	byLetter          map[*match.Pattern][]int // the indexes of equal inputs
+	letters           int
+	unknown           UnknownLetters
+	sentBeforeUnknown Mark // the inputs before the latest unknown letter
+	allowsUnknown     bool
+
 	group     model.State
 	committed map[int32]int64 // the highest offsets so far
 	offsets   map[int32]offsetHistory
@@ -33,12 +40,11 @@ type Checker struct {
 	mayPark        Mark // the inputs before it may be parked instead of handled
 	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance, or before Calm
 
-	isWorking        bool // the service has written or committed something
-	hasRetries       bool
-	comparedOrder    bool
-	unmatchedLetters int
-	invalid          map[int]bool
-	findings         []Finding // of the current call
+	isWorking     bool // the service has written or committed something
+	hasRetries    bool
+	comparedOrder bool
+	invalid       map[int]bool
+	findings      []Finding // of the current call
 }
 
 // A Mark separates the inputs that were sent before some moment from the later ones.
@@ -70,6 +76,7 @@ func New(c Contract) *Checker {
 	return &Checker{
 		contract: c, byNumber: map[int]*input{}, byPlace: map[Place]*input{}, byValue: promise.Inputs{AnyKey: true},
 		catalog: match.NewCatalog(), byPattern: map[*match.Pattern]*output{}, order: promise.Order{},
+		letterCatalog: match.NewCatalog(), byLetter: map[*match.Pattern][]int{},
 		committed: map[int32]int64{}, offsets: map[int32]offsetHistory{}, invalid: map[int]bool{},
 	}
 }
@@ -87,6 +94,9 @@ func (c *Checker) Sent(sent Input) []Finding {
 	}
 	for _, pattern := range in.Outputs {
 		c.expect(&output{of: in, pattern: &pattern, rank: len(c.outputs)})
+	}
+	for _, pattern := range in.Letters {
+		c.expectLetter(in, &pattern)
 	}
 	return c.takeFindings()
 }
@@ -185,13 +195,12 @@ func (c *Checker) Invalid() map[int]bool { return c.invalid }
 // Summary counts the inputs of a run.
 type Summary struct {
 	Inputs, Duplicated, Parked int
-	UnmatchedLetters           int
 	ComparedOrder              bool // the outputs of two inputs were compared
 }
 
 // Summary describes the run so far.
 func (c *Checker) Summary() Summary {
-	s := Summary{Inputs: len(c.inputs), UnmatchedLetters: c.unmatchedLetters, ComparedOrder: c.comparedOrder}
+	s := Summary{Inputs: len(c.inputs), ComparedOrder: c.comparedOrder}
 	for _, in := range c.inputs {
 		if in.isRepeated() || in.letters > 1 {
 			s.Duplicated++

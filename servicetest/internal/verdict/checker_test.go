@@ -21,7 +21,8 @@ import (
 // key=outN.
 //
 //	contract WORD...        ordered, exactly-once, no-output, require-early, dead=TOPICS, invalid=N; it must come first
-//	send N... WORD...       filtered, aborted, optional, effects=N, key=K, value=V, output=V
+//	send N... WORD...       filtered, aborted, optional, effects=N, key=K, value=V, output=V, second-output=V,
+//	                        letter=JSON (a subset)
 //	write N... WORD...      the outputs of these inputs; partition=P, key=K
 //	park VALUE WORD...      a dead letter; key=K, offset=N
 //	store N COUNT           the effects of an input
@@ -32,7 +33,8 @@ import (
 //	want-undone, want-due   with yes or no
 //	want-early N...         the input that is committed without its result, if any; outputs-only
 //	members COUNT EPOCH     rebalancing
-//	disturb, recover
+//	disturb, recover, allow-unknown
+//	want-unknown N          the unknown letters that may belong to the first unfinished input
 //	want KIND RULE N...     a finding about an input, and perhaps another
 //	want-invalid N...
 //	end                     the wait gives up if an input is unfinished; otherwise the checker is closed
@@ -63,7 +65,7 @@ var ruleNames = map[Rule]string{
 	UnwantedEffect: "UnwantedEffect", HandledAborted: "HandledAborted", DuplicateOutput: "DuplicateOutput",
 	DuplicateEffect: "DuplicateEffect", DuplicateLetter: "DuplicateLetter", OutOfOrder: "OutOfOrder", SplitKey: "SplitKey",
 	CommitBeyondEnd: "CommitBeyondEnd", CommitMovedBack: "CommitMovedBack", SameMatchers: "SameMatchers",
-	LateCommit: "LateCommit",
+	LateCommit: "LateCommit", NoLetterMatches: "NoLetterMatches", SameLetterMatchers: "SameLetterMatchers",
 }
 
 type player struct {
@@ -175,6 +177,10 @@ func (p *player) play(line string) {
 		p.observe(Observation{})
 	case "disturb":
 		p.c.Disturb()
+	case "allow-unknown":
+		p.c.AllowUnknownLetters()
+	case "want-unknown":
+		require.Equal(p.t, p.numbers[0], p.c.Unfinished(p.c.Mark()).Unfinished.UnknownLetters.Count)
 	case "recover":
 		p.c.Recover()
 	case "want-invalid":
@@ -223,6 +229,12 @@ func (p *player) send() {
 		if !p.has("filtered") && p.c.contract.Out != "" {
 			in.Outputs = []match.Pattern{{Value: []byte(p.word("output", fmt.Sprint("out", i))), Rules: match.Rules{AnyKey: true}}}
 		}
+		if p.has("letter") {
+			in.Letters = []match.Pattern{{Value: []byte(p.words["letter"]), Rules: match.Rules{AnyKey: true, Mode: match.JSONSubset}}}
+		}
+		if p.has("second-output") {
+			in.Outputs = append(in.Outputs, match.Pattern{Value: []byte(p.words["second-output"]), Rules: match.Rules{AnyKey: true}})
+		}
 		p.add(p.c.Sent(in)...)
 	}
 }
@@ -247,6 +259,10 @@ func (p *player) park(value string) {
 func (p *player) end() {
 	p.hasEnded = true
 	p.observe(Observation{})
+	if f, ok := p.c.CheckLetters(); ok {
+		p.add(f)
+		return
+	}
 	if results, commits := p.c.Left(p.c.Mark()); results+commits > 0 {
 		p.add(p.c.GiveUp(p.c.Mark()))
 		return

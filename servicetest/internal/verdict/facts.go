@@ -19,7 +19,7 @@ type Contract struct {
 	RequiresEarlyInput bool
 
 	Partitions int         // of In
-	Matching   match.Topic // the view of Out whose schemas the matchers use
+	Matching   match.Topic // the view of Out, whose schema registry all matchers use
 
 	// Invalid has the numbers of the inputs without a result that the service must park. It comes from
 	// [Checker.Invalid] of an earlier run, because nothing else distinguishes them from filtered inputs.
@@ -32,6 +32,9 @@ type Input struct {
 	Record  fakekafka.Record // with its partition and offset
 	Outputs []match.Pattern
 	Effects int // in the store
+	// Letters has the user's matchers, of which its dead letter fits at least one. An input without a
+	// result must be parked if it has any.
+	Letters []match.Pattern
 
 	Aborted  bool // it must have no result
 	Optional bool // the service may skip it

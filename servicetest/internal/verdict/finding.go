@@ -60,6 +60,10 @@ const (
 	LateCommit                  // Commit, Bound; it is only a risk
 	SameMatchers                // Input, Other, Wanted; Record, if one matches both
 	InvalidMatcher              // Input, Err
+
+	NoLetterMatches      // Unfinished.UnknownLetters; Input, Wanted and Differences for the closest matcher, if any
+	SameLetterMatchers   // like SameMatchers
+	InvalidLetterMatcher // like InvalidMatcher
 )
 
 // A Finding is one way in which a service has broken its contract.
@@ -90,6 +94,7 @@ type Unfinished struct {
 	Sent          int   // all inputs
 
 	IsCommitted, IsParked bool
-	WasRemoved            bool // its effect was in the store earlier
-	UnmatchedLetters      int  // the dead letters that belong to no input, or that fit several
+	WasRemoved            bool           // its effect was in the store earlier
+	SharesLetter          bool           // a dead letter fits it, but another input needs that letter too
+	UnknownLetters        UnknownLetters // zero unless one of them may be its own
 }

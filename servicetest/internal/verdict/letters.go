@@ -19,23 +19,58 @@ func Letter(r *match.Record) promise.Letter {
 	return letter
 }
 
-// addLetter credits a dead letter to the input that it names or contains, or else to an output.
+// addLetter credits a dead letter to the input or the output that it was made from.
 func (c *Checker) addLetter(r *match.Record) {
+	c.letters++
 	letter := Letter(r)
-	switch candidates := c.origins(letter); len(candidates) {
-	case 0:
-		c.parkOutput(r, letter)
-	case 1:
-		in := candidates[0]
-		in.letters++
-		if !c.isDisturbed && !in.HasResult() {
-			c.invalid[in.Number] = true
-		}
-		c.checkLetters(in)
-	default:
-		c.unmatchedLetters++
+	found, o := c.origins(r, letter, c.describedBy(r))
+	switch candidates := c.choose(found, func(in *input) int { return in.letters }); {
+	case o != nil:
+		o.letters++
+		c.checkLetters(o.of)
+	case len(candidates) == 1:
+		candidates[0].letters++
+		c.noteInvalid(candidates[0])
+		c.checkLetters(candidates[0])
+	case len(candidates) > 1:
 		excuseOneOf(candidates)
+	case !c.addEncodedEnvelope(r, letter):
+		c.unknown, c.sentBeforeUnknown = UnknownLetters{c.unknown.Count + 1, r}, c.Mark()
 	}
+}
+
+// addEncodedEnvelope reports whether the decoded value of a letter matches. It is the last attempt,
+// because an encoded output may have the value of an input in a field.
+//
+// An encoded envelope may be a report beside the dead letter. Like a letter that fits several inputs, it
+// excuses a missing result but is never a duplicate.
+func (c *Checker) addEncodedEnvelope(r *match.Record, letter promise.Letter) bool {
+	if letter.Value = r.DecodedValue(); letter.Value == nil {
+		return false
+	}
+	found, o := c.origins(r, letter, nil)
+	if o != nil {
+		o.hasEncodedEnvelope = true
+		return true
+	}
+	candidates := c.choose(found, func(in *input) int { return len(in.rivals) })
+	if len(candidates) == 1 {
+		c.noteInvalid(candidates[0])
+	}
+	excuseOneOf(candidates)
+	return len(candidates) > 0
+}
+
+// noteInvalid learns from the letter of an input whether the service must always park it.
+func (c *Checker) noteInvalid(in *input) {
+	if !c.isDisturbed && !in.HasResult() {
+		c.invalid[in.Number] = true
+	}
+}
+
+// mustPark reports whether an input without a result is known to be invalid, and not filtered.
+func (c *Checker) mustPark(in *input) bool {
+	return c.contract.Invalid[in.Number] || (!in.HasResult() && len(in.Letters) > 0)
 }
 
 // excuseOneOf notes a letter that is never a duplicate. See isParked.
@@ -45,17 +80,33 @@ func excuseOneOf(candidates []*input) {
 	}
 }
 
-// origins returns the inputs that a letter may have been made from.
-func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
+// origins returns either the inputs that a letter may have been made from, as [promise.Inputs.Find] does,
+// or its output. described is the result of describedBy.
+func (c *Checker) origins(r *match.Record, letter promise.Letter, described [][]int) ([][]int, *output) {
 	partition, offset, hasPlace := promise.PlaceIn(c.contract.In, letter.Record)
 	if in := c.byPlace[Place{partition, offset}]; hasPlace && in != nil {
-		return []*input{in}
+		return [][]int{{int(in.index)}}, nil
 	}
-	for _, equal := range c.byValue.Find(letter) { // equal inputs take the letters in turn
+	if described != nil {
+		return described, nil
+	}
+	if found := c.byValue.Find(letter); found != nil {
+		return found, nil
+	}
+	if o := c.outputIn(r, letter); o != nil {
+		return nil, o
+	}
+	return c.byValue.FindAnnotated(letter), nil
+}
+
+// choose returns one of each list of equal inputs. They take the letters in turn, by the number that each
+// already has.
+func (c *Checker) choose(found [][]int, letters func(*input) int) (candidates []*input) {
+	for _, equal := range found {
 		if sent := slices.DeleteFunc(slices.Clone(equal), func(i int) bool { return c.inputs[i].Aborted }); len(sent) > 0 {
 			equal = sent
 		}
-		i := slices.MinFunc(equal, func(a, b int) int { return c.inputs[a].letters - c.inputs[b].letters })
+		i := slices.MinFunc(equal, func(a, b int) int { return letters(c.inputs[a]) - letters(c.inputs[b]) })
 		candidates = append(candidates, c.inputs[i])
 	}
 	// Without a disturbance, only an input without a result may be parked.
@@ -64,28 +115,6 @@ func (c *Checker) origins(letter promise.Letter) (candidates []*input) {
 		return invalid
 	}
 	return candidates
-}
-
-// parkOutput credits a letter to an output. Only otherwise can the letter be an encoded envelope,
-// because an encoded output may have the value of an input in a field.
-func (c *Checker) parkOutput(r *match.Record, letter promise.Letter) {
-	if o := c.outputIn(r, letter); o != nil {
-		o.letters++
-		c.checkLetters(o.of)
-		return
-	}
-	c.unmatchedLetters++
-	letter.Value = r.DecodedValue()
-	if letter.Value == nil {
-		return
-	}
-	// An encoded envelope may be a report beside the dead letter. Like a letter that fits several
-	// inputs, it excuses a missing result but is never a duplicate.
-	if candidates := c.origins(letter); len(candidates) > 0 {
-		excuseOneOf(candidates)
-	} else if o := c.outputIn(r, letter); o != nil {
-		o.hasEncodedEnvelope = true
-	}
 }
 
 // outputIn returns the output that a record equals or that its letter contains, or nil.

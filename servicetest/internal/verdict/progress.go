@@ -18,7 +18,7 @@ func (c *Checker) missingGiven(in *input, isParked bool) int {
 	if isParked && (in.index < c.mayPark || !in.HasResult()) {
 		return 0
 	}
-	if c.contract.Invalid[in.Number] {
+	if c.mustPark(in) {
 		return 1
 	}
 	n := max(in.Effects-in.stored, 0)
@@ -131,7 +131,7 @@ func (c *Checker) Unfinished(m Mark) Finding {
 	in, kind := c.blame(open)
 	f := Finding{Kind: kind, Rule: NoCommit, Input: &in.Input, Unfinished: Unfinished{
 		Sent: len(c.inputs), IsCommitted: c.isCommitted(in), IsParked: c.isParked(in),
-		WasRemoved: in.wasRemoved, UnmatchedLetters: c.unmatchedLetters,
+		WasRemoved: in.wasRemoved, SharesLetter: len(in.rivals) > 0 && !c.isParked(in), UnknownLetters: c.unknownSince(in),
 	}}
 	oldest := open[slices.IndexFunc(open, func(other *input) bool { return other.Record.Partition == in.Record.Partition })]
 	if kind == Stuck && oldest != in {
