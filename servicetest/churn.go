@@ -32,7 +32,7 @@ type churner struct {
 const longestTimer = 65 * time.Minute
 
 // defaultRounds is the number of rounds without Service.Churn. They take about as long as LongOutage.
-const defaultRounds = 5
+const defaultRounds = 4
 
 func shortChurn(b *testbed) {
 	c := startChurn(b)

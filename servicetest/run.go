@@ -46,7 +46,7 @@ import (
 //	StopWithoutStore  it must stop within 30 seconds while its store is down
 //	StopInOutage      and while the brokers are down; this is a part of LongOutage
 //
-// With the field Churn, that subtest has about a dozen rounds instead of five, and commits must also advance
+// With the field Churn, that subtest has about a dozen rounds instead of four, and commits must also advance
 // under steady input. LongChurn then adds all combinations, disturbances of minutes, and leaks. It needs
 // -tags faketime.
 //

@@ -89,7 +89,7 @@ type Service struct {
 	// Strict adds the checks that a correct service may decline; see [Run].
 	Strict bool
 
-	// Churn runs all rounds of the subtest Churn instead of the first five, and adds LongChurn; see [Run].
+	// Churn runs all rounds of the subtest Churn instead of the first four, and adds LongChurn; see [Run].
 	// Their seed is 1, unless Options has [fakekafka.Seed], or the environment variable
 	// FAKEKAFKA_CHURN_SEED is a positive number or "random".
 	Churn bool
