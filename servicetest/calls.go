@@ -31,6 +31,7 @@ type calls struct {
 	// impairment returns the delay of a call, and the error that then replaces it. It may be nil.
 	impairment func(core.Call) (time.Duration, error)
 	repaired   chan struct{} // ends those delays
+	isStall    bool          // they last until the repair
 }
 
 // A callHold blocks one call before its effect.
@@ -47,6 +48,9 @@ type callHold struct {
 
 func (h *callHold) isHeld() bool { return concurrent.Closed(h.held) }
 
+// isBlocking reports whether a call is waiting for the release. h may be nil.
+func (h *callHold) isBlocking() bool { return h != nil && h.isHeld() && !concurrent.Closed(h.released) }
+
 // isOver reports whether the caller of a held call has stopped waiting.
 func (h *callHold) isOver() bool {
 	return concurrent.Closed(h.released) || (h.isAbandoned != nil && h.isAbandoned())
@@ -61,7 +65,14 @@ func (c *calls) seen() callKinds {
 func (c *calls) isDelaying() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.impairment != nil || (c.hold != nil && c.hold.isHeld() && !concurrent.Closed(c.hold.released))
+	return c.impairment != nil || c.hold.isBlocking()
+}
+
+// isStalling is like isDelaying, but ignores the delays that end by themselves within a moment.
+func (c *calls) isStalling() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.isStall || c.hold.isBlocking()
 }
 
 // holdNext holds a call of an instance until its release, for at most limit. With a skips of 0, that is
@@ -86,9 +97,17 @@ func (c *calls) impair(fn func(core.Call) (time.Duration, error)) (end func()) {
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.impairment = nil
+		c.impairment, c.isStall = nil, false
 		close(c.repaired)
 	}
+}
+
+// stall holds the calls of all instances until the call of end, each for at most limit.
+func (c *calls) stall(limit time.Duration) (end func()) {
+	c.mu.Lock()
+	c.isStall = true
+	c.mu.Unlock()
+	return c.impair(func(core.Call) (time.Duration, error) { return limit, nil })
 }
 
 func (c *calls) impairmentOf(call core.Call) (delay time.Duration, repaired chan struct{}, err error) {

@@ -23,8 +23,8 @@ type churner struct {
 	played   []plan.Round
 	samples  []growth.Sample // one before each round, and one after the last
 	outages  int
-	isCalm   bool // the latest round has ended with the rules of an undisturbed run
-	aim      aim
+	isCalm   bool     // the latest round has ended with the rules of an undisturbed run
+	isDrawn  bool     // a seed has chosen the rounds
 	replay   []string // the commands that repeat the rounds, if their seed is not fixed
 }
 
@@ -38,22 +38,18 @@ func shortChurn(b *testbed) {
 	c := startChurn(b)
 	rounds := plan.Short(b.seeds.rounds, b.choices())
 	if !b.service.Churn {
-		if c.play(rounds[:min(len(rounds), defaultRounds)]...) {
-			c.aimCrash()
-		}
+		c.play(rounds[:min(len(rounds), defaultRounds)]...)
 	} else if c.play(rounds...) {
 		c.suspectLeaks()
 		if len(c.observer.OtherInput()) > 0 {
 			c.play(plan.Round{Event: plan.Quiet, Length: b.timeouts.Short})
 		}
-		c.aimCrash()
 	}
 }
 
 func longChurn(b *testbed) {
 	if c := startChurn(b); c.play(plan.Long(b.seeds.rounds, b.choices())...) {
 		c.checkLeaks()
-		c.aimCrash()
 	}
 }
 
@@ -91,12 +87,15 @@ func (b *testbed) choices() (c plan.Choices) {
 	return c
 }
 
-func startChurn(b *testbed) *churner {
-	c := &churner{testbed: b, exitNote: exitnote.Start(os.Stderr), replay: b.seeds.replay(b.t.Name())}
+func newChurner(b *testbed) *churner {
+	c := &churner{testbed: b, exitNote: exitnote.Start(os.Stderr)}
 	b.t.Cleanup(c.exitNote.Discard)
-	if c.mayCrash() {
-		c.aim.sightings, b.afterObserve = map[int]int{}, c.watchCommits
-	}
+	return c
+}
+
+func startChurn(b *testbed) *churner {
+	c := newChurner(b)
+	c.isDrawn, c.replay = true, b.seeds.replay(b.t.Name())
 	b.commitFirstOffsets()
 	b.input.SendToAll(b.profile.burst()) // pools grow before the first sample
 	b.event("one instance had started, and nothing was disturbed")
@@ -122,19 +121,15 @@ func (c *churner) play(rounds ...plan.Round) bool {
 		group, news, a := c.g.State(), c.watchGroup(), c.apps["a"].Process()
 		mark := c.checker.Mark()
 		c.playRound(r)
-		if c.aim.state == aiming {
-			c.finishAiming()
-		}
-		if c.hasHit() {
-			return false
-		}
 		c.awaitRetries(c.handledSoFar())
 		c.catchUp(mark)
 		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
 			c.checkExpiries(r, group, news())
 		}
 		c.timeouts = timeouts
-		c.sample()
+		if c.isDrawn { // only those subtests look for leaks
+			c.sample()
+		}
 	}
 	return len(c.noted) == 0
 }
@@ -146,10 +141,7 @@ func (c *churner) begin(r plan.Round) {
 	c.announce(report.Note{Text: c.describeRound(len(c.played)), Round: fmt.Sprint(len(c.played), " ", r.Brief())})
 	c.setRules(rulesOfRound(r))
 	c.disturb()
-	c.isCalm = false
-	if c.aim.state == armed {
-		c.aim.state = aiming
-	}
+	c.isCalm, c.early.current = false, r
 }
 
 // announce names an event in the report, and after a panic that ends the test binary.
@@ -160,10 +152,11 @@ func (c *churner) announce(n report.Note) {
 }
 
 func (c *churner) describeRound(number int) string {
+	if !c.isDrawn {
+		return c.played[number-1].String()
+	}
 	return fmt.Sprintf("in round %d of seed %d, %s", number, c.seeds.rounds, c.played[number-1])
 }
-
-func (c *churner) hasPeer() bool { return c.apps["b"] != nil && !c.isStopped["b"] }
 
 // setPeer plays a round that starts or ends instance b, if that is needed.
 func (c *churner) setPeer(isWanted bool) {
@@ -206,13 +199,13 @@ func (c *churner) calm(whyOnce string) {
 
 // awaitRetries gives more time to a service that may have moved input to a retry topic. Repeated failures
 // can lead to one with a delay of minutes.
-func (c *churner) awaitRetries(isHandled func() bool) {
-	limit := c.timeouts.Long
+func (b *testbed) awaitRetries(isHandled func() bool) {
+	limit := b.timeouts.Long
 	if faketime.Enabled {
 		limit = max(limit, longestTimer)
 	}
-	if len(c.observer.OtherTopics()) > 0 && !c.linger(time.Second, isHandled) {
-		c.rest(limit, func() bool { return isHandled() || c.floodedTopic() != "" })
+	if len(b.observer.OtherTopics()) > 0 && !b.linger(time.Second, isHandled) {
+		b.rest(limit, func() bool { return isHandled() || b.floodedTopic() != "" })
 	}
 }
 

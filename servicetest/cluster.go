@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -37,10 +38,16 @@ type outcome struct {
 	skipped  bool
 	log      []string
 	runs     tally
+	early    []plan.Round // the rounds that have shown an early commit
 }
 
 func (o *outcome) has(kind verdict.Kind) bool {
 	return slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return p.Kind == kind })
+}
+
+// hasEnded reports whether a further run could show nothing new.
+func (o *outcome) hasEnded() bool {
+	return o.skipped || slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return !p.Kind.AllowsMore() })
 }
 
 // add adds a later run.
@@ -49,6 +56,7 @@ func (o *outcome) add(next outcome) {
 	o.risks = append(o.risks, next.risks...)
 	o.skipped, o.log = next.skipped, next.log
 	o.runs.add(next.runs)
+	o.early = append(o.early, next.early...)
 }
 
 // onCluster plays a workload on a new cluster. It keeps all failures from t. With echo, t gets the
@@ -78,7 +86,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		}()
 		b.run(t, k, sub.play)
 	})
-	o := outcome{problems: b.noted, risks: b.risks, skipped: res.Skipped, log: res.Log, runs: tally{done: 1}}
+	o := outcome{problems: b.noted, risks: b.risks, skipped: res.Skipped, log: res.Log, runs: tally{done: 1}, early: b.early.sightings}
 	failure := res.Failure
 	switch {
 	case b.wasSkipped && b.wasInterrupted: // the user's cleanups may expect a complete run

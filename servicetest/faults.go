@@ -17,6 +17,7 @@ import (
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -33,6 +34,7 @@ type faultSearch struct {
 	hasRun   bool
 	problems []*report.Problem // of the first run
 	risks    []report.Risk
+	early    []plan.Round
 	firstT   *capture.T
 	total    summary
 }
@@ -138,7 +140,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.total.add(b.summary())
-	f.risks = append(f.risks, b.risks...)
+	f.risks, f.early = append(f.risks, b.risks...), append(f.early, b.early.sightings...)
 	if isFirst {
 		f.known, f.problems, f.firstT = known.with(b), b.noted, t
 	} else if len(news) > 0 && len(faults) > 0 {
@@ -148,7 +150,7 @@ func (f *faultSearch) run(t *capture.T, k *fakekafka.Cluster, faults schedule.Sc
 
 // outcome turns the result of the search into problems, and logs what it has covered.
 func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport.Report, err error) outcome {
-	o := outcome{problems: f.problems, risks: f.risks}
+	o := outcome{problems: f.problems, risks: f.risks, early: f.early}
 	if len(f.problems) > 0 {
 		f.problems[len(f.problems)-1].Later = f.firstT.Result().Later
 	}

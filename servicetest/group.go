@@ -102,14 +102,19 @@ func (b *testbed) awaitMembers(firstEpoch int32, names []string) int32 {
 		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*b.maxMembers {
 			fail(nil, "the group is still rebalancing")
 		}
-		isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
-		return wait.Sample{Met: groupstate.Settled(s) && !slices.ContainsFunc(names, isAbsent)}
+		return wait.Sample{Met: isShared(s, names...)}
 	})
 	if why != nil {
 		fail(why, fmt.Sprintf("it is %s with %s", cmp.Or(s.State, "absent"), textfmt.Count(len(s.Members), "member")))
 	}
 	b.isSettling = false
 	return s.Epoch
+}
+
+// isShared reports whether a group is stable, and has a member of each instance.
+func isShared(s fakekafka.GroupState, names ...string) bool {
+	isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
+	return groupstate.Settled(s) && !slices.ContainsFunc(names, isAbsent)
 }
 
 // blockerOf names the instance for which a rebalance is waiting, or returns "".

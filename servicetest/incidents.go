@@ -20,9 +20,16 @@ const (
 	heartbeatTime = 6 * time.Second
 	// slowTime is the delay of a slow request or call.
 	slowTime = 300 * time.Millisecond
+	// backlogTime replaces it during a whole rebalance. A member that finishes a poll of 500 records before
+	// it rejoins is then in time for a rebalance timeout of 60 s.
+	backlogTime = 100 * time.Millisecond
 	// failureTime is the duration of a failing one. It slows a loop of retries without a backoff.
 	failureTime = 10 * time.Millisecond
 )
+
+var commitAPIs = []fakekafka.API{fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit}
+
+func (b *testbed) hasPeer() bool { return b.apps["b"] != nil && !b.isStopped["b"] }
 
 // startPeer starts instance b, and waits until instance a has learned of the rebalance.
 func (b *testbed) startPeer() {
@@ -108,15 +115,27 @@ func (b *testbed) onEach(apis []fakekafka.API, action func(*fakekafka.FaultRule)
 // delay delays the requests that arrive before the call of end. FaultRule.Delay would fill the timeline.
 func (b *testbed) delay(d time.Duration, apis ...fakekafka.API) (end func()) {
 	return b.onEach(apis, func(rule *fakekafka.FaultRule) *fakekafka.FaultRule {
-		return rule.Before(func(*fakekafka.Call) { time.Sleep(d) })
+		return rule.Before(func(c *fakekafka.Call) {
+			time.Sleep(d)
+			if b.aim.isOfVictim(c) { // a crash loses the requests that the broker has not yet received
+				c.Disconnect()
+			}
+		})
 	})
+}
+
+// slowWork delays each write and call that begins before the call of end.
+func (b *testbed) slowWork(d time.Duration) (end func()) {
+	endWrites := b.delay(d, fakekafka.Produce)
+	endCalls := b.calls.impair(func(core.Call) (time.Duration, error) { return d, nil })
+	return func() { endWrites(); endCalls() }
 }
 
 // impose begins the condition of a round, which lasts for at most limit. Any goroutine may call lift.
 func (b *testbed) impose(r plan.Round, limit time.Duration) (lift func()) {
 	var count atomic.Int64
 	fails := func() bool { return count.Add(1)%2 == 1 || !r.IsPartial }
-	apis, code := []fakekafka.API{fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit}, fakekafka.CoordinatorNotAvailable
+	apis, code := commitAPIs, fakekafka.CoordinatorNotAvailable
 	if r.Condition == plan.SlowWrites || r.Condition == plan.FailingWrites {
 		apis, code = []fakekafka.API{fakekafka.Produce}, fakekafka.NotEnoughReplicas
 	}
@@ -126,7 +145,11 @@ func (b *testbed) impose(r plan.Round, limit time.Duration) (lift func()) {
 	case r.IsStall && r.IsPartial:
 		return b.calls.holdNext("a", 0, limit).release
 	case r.IsStall:
-		return b.calls.impair(func(core.Call) (time.Duration, error) { return limit, nil })
+		return b.calls.stall(limit)
+	case r.OutlastsRebalance():
+		return b.slowWork(backlogTime)
+	case r.Condition == plan.SlowWork:
+		return b.slowWork(slowTime)
 	case r.Condition == plan.SlowCalls: // the delays differ, so that concurrent calls overtake each other
 		return b.calls.impair(func(core.Call) (time.Duration, error) { return slowTime / time.Duration(1+(count.Add(1)-1)%3), nil })
 	case r.Condition == plan.FailingCalls:

@@ -40,6 +40,9 @@ func (p *profile) backlog() int {
 	return p.inputFor(2*time.Second, max(minBacklog, p.stalledAt), 1200)
 }
 
+// deepBacklog returns a number of inputs that fills the usual queues of a client and of a service.
+func (p *profile) deepBacklog() int { return p.inputFor(4*time.Second, minBacklog, 1200) }
+
 // burst returns a number of inputs that fills several batches.
 func (p *profile) burst() int { return p.inputFor(time.Second, minBacklog, 250) }
 

@@ -36,65 +36,72 @@ func (c *churner) playRound(r plan.Round) {
 	default:
 		c.playIncident(r)
 	}
+	if r.Event == plan.Restart || r.Event == plan.Outage {
+		c.outages++
+	}
 	c.window = 0
 }
 
-func (c *churner) playIncident(r plan.Round) {
+func (b *testbed) playIncident(r plan.Round) {
 	n := 1
 	switch r.Input {
 	case plan.Burst:
-		n = c.profile.burst()
+		n = b.profile.burst()
+	case plan.Backlog:
+		n = b.profile.deepBacklog()
 	case plan.Stream:
-		c.window, c.gap = c.profile.burst(), time.Second/10
+		b.window, b.gap = b.profile.burst(), time.Second/10
 	}
-	send := c.input.Prepare(n)
+	send := b.input.Prepare(n)
 	// A timer ends the condition, because a stop or Service.Stored may wait for that.
 	over, limit := make(chan struct{}), r.Lead+r.Length
 	if r.Event == plan.Start {
-		limit += c.profile.startup + heartbeatTime
+		limit += b.profile.startup + heartbeatTime
 	}
-	lift := c.impose(r, limit)
+	lift := b.impose(r, limit)
 	end := sync.OnceFunc(func() { lift(); close(over) })
 	defer end()
 	timer := time.AfterFunc(limit, end)
 	defer timer.Stop()
 	send()
-	if c.linger(r.Lead, c.hasHit) {
+	if b.linger(r.Lead, b.hasHit) {
 		return
 	}
 
 	switch r.Event {
 	case plan.Start:
-		c.startPeer()
+		b.startPeer()
+		if r.OutlastsRebalance() {
+			timer.Reset(plan.BlockedLength)
+			b.linger(plan.BlockedLength, func() bool { return isShared(b.g.State(), "a", "b") || b.hasHit() })
+		}
 		timer.Reset(r.Length)
 	case plan.Stop:
-		mustLeave := r.Condition == plan.Healthy && r.Input != plan.Burst && !c.staysByDesign("b")
-		c.end("b")
-		remains := len(display.MembersNamed(c.g.State(), "b")) > 0 // checkLeft would count earlier crashes too
-		if mustLeave && remains && !c.hasHit() {
-			c.checkLeft("b")
+		mustLeave := r.Condition == plan.Healthy && r.Input != plan.Burst && !b.staysByDesign("b")
+		b.end("b")
+		remains := len(display.MembersNamed(b.g.State(), "b")) > 0 // checkLeft would count earlier crashes too
+		if mustLeave && remains && !b.hasHit() {
+			b.checkLeft("b")
 		}
-		c.apps["b"].Process().Expire() // a static member would keep its partitions
+		b.apps["b"].Process().Expire() // a static member would keep its partitions
 	case plan.Crash:
-		c.crash("b")
+		b.crash("b")
 	case plan.Expiry:
-		resume := c.expire("a")
+		resume := b.expire("a")
 		defer resume()
 		defer time.AfterFunc(r.Length, resume).Stop()
 	case plan.Election:
-		c.electLeaders()
+		b.electLeaders()
 	case plan.Restart:
-		c.outages++
-		c.restartBrokers(r.Length/2, func() {}) // the clients return during the condition
+		b.restartBrokers(r.Length/2, func() {}) // the clients return during the condition
 	case plan.Outage:
-		c.outages++
-		c.restartBrokers(r.Length, func() { c.rest(r.Length, never) })
+		b.restartBrokers(r.Length, func() { b.rest(r.Length, never) })
 	}
 	if r.Condition != plan.Healthy || r.Event == plan.Expiry {
-		c.linger(limit, func() bool { return concurrent.Closed(over) })
+		b.linger(limit, func() bool { return concurrent.Closed(over) || b.hasHit() })
 	}
 	if r.Returns {
-		c.restart("b")
+		b.restart("b")
 	}
 }
 
@@ -122,8 +129,7 @@ func (c *churner) streamSteadily() {
 	c.window, c.gap = c.profile.backlog(), max(timer/time.Duration(round), 4*c.profile.perRecord)
 	for range 2 {
 		c.input.SendToAll(1)
-		isDone := c.doneSoFar()
-		c.await(func() bool { return isDone() || c.hasHit() })
+		c.await(c.doneSoFar())
 	}
 }
 
@@ -155,11 +161,11 @@ func (c *churner) stayQuiet(d time.Duration) {
 const circling = "records may keep circling in topic %s, which the group reads; "
 
 // floodedTopic returns another topic of the group that has far more records than retries explain, or "".
-func (c *churner) floodedTopic() string {
+func (b *testbed) floodedTopic() string {
 	const spare, perInput = 20_000, 10
-	counts := c.observer.OtherInput()
+	counts := b.observer.OtherInput()
 	for _, topic := range sorted.Keys(counts) {
-		if counts[topic] > spare+perInput*int64(c.checker.Mark()) {
+		if counts[topic] > spare+perInput*int64(b.checker.Mark()) {
 			return topic
 		}
 	}

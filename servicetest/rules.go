@@ -48,6 +48,8 @@ var (
 	undisturbedRules = rules{}
 	deploymentRules  = rules{duplicates: excused}
 	incidentRules    = rules{duplicates: excused, restarts: afterError}
+	// roundsRules apply before and after the rounds of a subtest. See also rulesOfRound.
+	roundsRules = rules{duplicates: excused, restarts: afterError, childPanicsFail: true}
 	// uncertainWriteRules apply if the service may not know whether its write has taken effect.
 	uncertainWriteRules = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true}
 	storeOutageRules    = rules{duplicates: tolerated, restarts: afterAnyEnd, ignoresWrongResults: true, ignoresCommits: true, timesStop: true}
@@ -57,10 +59,10 @@ var (
 		duplicates: ignored, restarts: afterAnyEnd, childPanicsFail: true,
 		ignoresWrongResults: true, ignoresCommits: true,
 	}
-	// aimedCrashRules accept whatever follows the last crash of Churn, except a loss or a panic.
+	// aimedCrashRules accept whatever follows an aimed crash, except a loss or a panic.
 	aimedCrashRules = rules{
-		duplicates: ignored, restarts: afterAnyEnd,
-		ignoresWrongResults: true, ignoresCommits: true, endsWithCrash: true,
+		duplicates: ignored, restarts: afterAnyEnd, childPanicsFail: true,
+		ignoresWrongResults: true, ignoresCommits: true,
 	}
 )
 

@@ -30,7 +30,7 @@ func TestReferenceHasTheRules(t *testing.T) {
 	}
 	for _, sub := range subtests() {
 		name := "`" + sub.name + "`"
-		if sub.play != nil && !sub.isChurn {
+		if sub.play != nil && !sub.isChurn && sub.rules != roundsRules {
 			add(name, sub.rules)
 		}
 		if sub.withCall != nil {
@@ -99,7 +99,7 @@ func TestWhatRuns(t *testing.T) {
 	require.Len(t, (&Service{Strict: true, Churn: true}).subtests(), len(subtests()), "the rest is reported as skipped")
 
 	setShort(t, false)
-	for _, name := range []string{"OddInput", "LongOutage", "Acks", "Churn", "MoreFaults", "LongBrokenWrites", "HeldCalls"} {
+	for _, name := range []string{"OddInput", "LongOutage", "Acks", "Churn", "MoreFaults", "LongBrokenWrites", "HeldCalls", "BusyJoin", "Idle", "AimedCrash"} {
 		require.True(t, new(Service).runs(name), name)
 		require.False(t, (&Service{Skip: []string{name}}).runs(name), name)
 	}
@@ -109,12 +109,14 @@ func TestWhatRuns(t *testing.T) {
 		require.False(t, (&Service{Strict: true, Skip: []string{name}}).runs(name), name)
 	}
 	require.False(t, (&Service{Skip: []string{"BrokerRestart"}}).runs("LongOutage"))
+	require.False(t, (&Service{Skip: []string{"ScaleOut"}}).runs("BusyJoin"))
+	require.False(t, (&Service{Skip: []string{"Faults"}}).runs("AimedCrash"))
 }
 
 func TestChurnNeedsItsFieldAndFollowsSkip(t *testing.T) {
 	setShort(t, false)
 	s := Service{Churn: true, Out: "out", Skip: []string{"Faults", "Zombie", "LongOutage"}}
-	require.Len(t, s.subtests(), len(new(Service).subtests())+2) // LongChurn, and MoreFaults as skipped
+	require.Len(t, s.subtests(), len(new(Service).subtests())+3) // LongChurn, and MoreFaults and AimedCrash as skipped
 	c := (&testbed{conditions: conditions{service: s, profile: profile{joins: true}}}).choices()
 	require.Equal(t, []plan.Condition{plan.SlowCommits, plan.SlowWrites, plan.FailingWrites}, c.Conditions)
 	require.Equal(t, []plan.Event{plan.Start, plan.Stop, plan.Election, plan.Restart, plan.Quiet, plan.NewPartitions}, c.Events)

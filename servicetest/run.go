@@ -26,17 +26,20 @@ import (
 //
 // Those are all that go test -short runs. Otherwise these run too:
 //
+//	BusyJoin        an instance joins while the other has a deep backlog, and slow or failing work
+//	Idle            after a rebalance and a failed commit, it is idle and stops; no offset may move back
 //	OddInput        a tombstone, a truncated value or a missing field must not stop the service
 //	LongOutage      it must recover from an outage of 50 seconds
 //	Acks            it must write with acks=all
 //	Churn           one instance runs through rounds that each combine input, slow or failing
 //	                requests, and an event such as a rebalance
 //
-// So do three parts of other subtests, which [Service.Skip] can name:
+// So do four parts of other subtests, which [Service.Skip] can name:
 //
 //	MoreFaults        Faults also tries outages, lost responses and the HTTP status 503
 //	LongBrokenWrites  the writes of BrokenWrites fail for 12 seconds instead of 3
 //	HeldCalls         ScaleOut and RollingRestart also hold a call to a store during their event
+//	AimedCrash        after a subtest that sees a commit ahead of its result, an instance crashes there
 //
 // Strict adds what a correct service may decline:
 //

@@ -96,7 +96,7 @@ type Service struct {
 
 	// Skip names subtests, or parts of them, to leave out, so that the test's code shows each accepted
 	// risk. If it names RollingRestart, an instance may also fail at the stop that ends another subtest.
-	// Churn and LongChurn omit the disturbances of the subtests that it names.
+	// BusyJoin, Idle, Churn and LongChurn omit the disturbances of the subtests that it names.
 	Skip []string
 }
 

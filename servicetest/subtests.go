@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -27,6 +28,8 @@ type subtest struct {
 	kafkaGoHint string   // for a failure without a cause
 	// withCall is a second run, which belongs to HeldCalls. It may be nil.
 	withCall *subtest
+	// resembles has rounds with its disturbance. The aimed crash plays them to get an early commit again.
+	resembles []plan.Round
 }
 
 // A role says what the failure of a subtest means for the others.
@@ -54,6 +57,11 @@ const (
 
 // subtests returns all, in the order in which they run in turn.
 func subtests() []subtest {
+	slowly := func(e plan.Event) []plan.Round {
+		return []plan.Round{{Input: plan.Stream, Condition: plan.SlowWork, Event: e}}
+	}
+	failingWrites := plan.Round{Input: plan.Stream, Condition: plan.FailingWrites}
+	failingCalls := plan.Round{Input: plan.Stream, Condition: plan.FailingCalls}
 	return []subtest{{
 		name: "Backlog", play: backlog, role: baseline, cost: cost{2 * time.Second, 2},
 		rules: undisturbedRules,
@@ -63,23 +71,35 @@ func subtests() []subtest {
 	}, {
 		name: "ScaleOut", play: scaleOut, role: disturbance, cost: cost{5 * time.Second, 4},
 		rules: deploymentRules, needs: []need{needsMembers, needsTwoPartitions},
-		withCall: &subtest{play: rebalanceDuringCall, rules: heldCallRules},
+		withCall:  &subtest{play: rebalanceDuringCall, rules: heldCallRules},
+		resembles: slowly(plan.Start),
 	}, {
 		name: rollingRestartName, play: rollingRestart, role: disturbance, cost: cost{5 * time.Second, 8},
 		rules: deploymentRules, needs: []need{needsMembers},
-		withCall: &subtest{play: stopDuringCall, rules: heldCallRules},
+		withCall:  &subtest{play: stopDuringCall, rules: heldCallRules},
+		resembles: slowly(plan.Stop),
 	}, {
 		name: "Zombie", play: zombie, role: disturbance, cost: cost{4 * time.Second, 6},
 		rules: incidentRules, needs: []need{needsMembers},
+		resembles: slowly(plan.Expiry),
 	}, {
 		name: "BrokerRestart", play: brokerRestart, role: disturbance, cost: cost{12 * time.Second, 5},
-		rules: incidentRules,
+		rules:     incidentRules,
+		resembles: slowly(plan.Restart),
 	}, {
 		name: "BrokenWrites", play: brokenWrites, role: disturbance, cost: cost{5 * time.Second, 6},
 		rules: uncertainWriteRules, needs: []need{needsWrites},
+		resembles: []plan.Round{failingWrites},
 	}, {
 		name: "Faults", play: inWaves, role: disturbance, runner: searchClusters, cost: cost{4 * time.Second, 2},
-		rules: incidentRules, // see also faultSearch.rulesOf
+		rules:     incidentRules, // see also faultSearch.rulesOf
+		resembles: []plan.Round{failingWrites, failingCalls},
+	}, {
+		name: "BusyJoin", play: busyJoin, role: disturbance, isLong: true, cost: cost{25 * time.Second, 8},
+		rules: roundsRules, needs: []need{needsMembers, needsTwoPartitions}, follows: []string{"ScaleOut"},
+	}, {
+		name: "Idle", play: idle, role: disturbance, isLong: true, cost: cost{12 * time.Second, 10},
+		rules: rules{duplicates: excused, restarts: afterAnyEnd, childPanicsFail: true},
 	}, {
 		name: "OddInput", play: oddInput, role: special, isLong: true, cost: cost{time.Second, 12},
 		rules: rules{duplicates: ignored, ignoresWrongResults: true, ignoresCommits: true, ignoresRemovals: true},
@@ -92,18 +112,21 @@ func subtests() []subtest {
 		rules: rules{requiresEarlyInput: true},
 	}, {
 		name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
-		rules: rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
+		rules:     rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
+		resembles: slowly(plan.Stop),
 	}, {
 		name: "StopWithoutStore", play: stopWithoutStore, role: disturbance, isStrict: true, cost: cost{5 * time.Second, 3},
 		rules: storeOutageRules, needs: []need{needsCalls}, follows: []string{moreFaultsName},
+		resembles: []plan.Round{failingCalls},
 	}, {
 		name: "LongOutage", play: longOutage, role: disturbance, isLong: true, cost: cost{longOutageTime + 5*time.Second, 5},
 		rules: rules{duplicates: excused, restarts: afterError, timesStop: true}, follows: []string{"BrokerRestart"},
+		resembles: slowly(plan.Restart),
 	}, {
 		name: "Acks", runner: noCluster, role: baseline, isLong: true,
 	}, {
 		name: "Churn", play: shortChurn, role: disturbance, isLong: true, isChurn: true, cost: cost{time.Minute, 30},
-		rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true}, // see also rulesOfRound
+		rules: roundsRules,
 	}, {
 		name: "LongChurn", play: longChurn, role: disturbance, isLong: true, isChurn: true, needs: []need{needsVirtualTime},
 		rules: rules{duplicates: excused, restarts: afterError, childPanicsFail: true, allowsExpiry: true},
@@ -114,6 +137,8 @@ func subtests() []subtest {
 	}, {
 		name: heldCallsName, runner: otherSubtests, isLong: true,
 	}, {
+		name: aimedCrashName, runner: otherSubtests, isLong: true, follows: []string{"Faults"},
+	}, {
 		name: stopInOutageName, runner: otherSubtests, isStrict: true,
 	}}
 }
@@ -123,6 +148,7 @@ const (
 	moreFaultsName       = "MoreFaults"
 	longBrokenWritesName = "LongBrokenWrites"
 	heldCallsName        = "HeldCalls"
+	aimedCrashName       = "AimedCrash"
 	stopInOutageName     = "StopInOutage"
 )
 

@@ -40,6 +40,7 @@ type suite struct {
 	cancel  context.CancelFunc
 	aborted context.Context // also ends when a disturbance could show nothing new
 	abort   context.CancelCauseFunc
+	aims    aims
 
 	isCallerParallel func() bool
 	processWide      atomic.Value // the name of the latest such method that the service has called
@@ -72,6 +73,7 @@ func newSuite(t *testing.T, service Service) (*suite, error) {
 	}
 	s.ctx, s.cancel = search.BeforeDeadline(t)
 	s.aborted, s.abort = context.WithCancelCause(s.ctx)
+	s.aims.ctx, s.aims.cancel = context.WithCancelCause(s.aborted)
 	return s, nil
 }
 
@@ -121,10 +123,9 @@ func (s *suite) run(t *testing.T, sub subtest) {
 		o = s.search(ctx, t, sub)
 	default:
 		o = s.onCluster(ctx, t, sub, testing.Verbose())
-		hasEnded := o.skipped || slices.ContainsFunc(o.problems, func(p *report.Problem) bool { return !p.Kind.AllowsMore() })
 		if o.has(verdict.OutOfTime) {
 			o.runs = s.runsOf(sub)
-		} else if s.holdsCalls(sub) && !hasEnded {
+		} else if s.holdsCalls(sub) && !o.hasEnded() {
 			held := s.onCluster(ctx, t, *sub.withCall, testing.Verbose())
 			adviseSkip(heldCallsName, held.problems...)
 			o.add(held)
@@ -132,6 +133,9 @@ func (s *suite) run(t *testing.T, sub subtest) {
 	}
 	if sub.isLong {
 		adviseSkip(sub.name, slices.DeleteFunc(slices.Clone(o.problems), func(p *report.Problem) bool { return p.Kind == verdict.SlowStop })...)
+	}
+	if len(o.early) > 0 && !o.hasEnded() {
+		o.add(s.aimCrash(t, sub, o.early))
 	}
 	s.print(t, sub, o)
 	if o.skipped {
@@ -173,6 +177,9 @@ func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 		}
 		whole = append(whole, p.Headline+"\n"+p.Whole)
 
+		if p.Kind == verdict.Lost { // the wait for the lease of an outbox would delay the report by minutes
+			s.aims.cancel(fmt.Errorf("the aimed crash has no verdict, because %s has found a loss", sub.name))
+		}
 		// Subtests in turn could take minutes to find the same loss again.
 		isInTurn := s.profile.instances == 1 && sub.role != special
 		isFinal := p.Kind.IsConclusive() && (sub.role == baseline || isInTurn)

@@ -46,8 +46,8 @@ type testbed struct {
 	past       []pastRules
 	part       string // the name in Service.Skip of the part that is running, or ""
 	isSettling bool   // it is waiting for a stable group
-
-	afterObserve func() // each step calls it; may be nil
+	early      earlyCommits
+	aim        aim
 }
 
 // conditions are what a testbed gets from its suite.
@@ -72,7 +72,10 @@ func (s *suite) newTestbed(ctx context.Context, r rules, known knowledge) *testb
 	if r.waitsLong {
 		c.timeouts.Short = c.timeouts.Long
 	}
-	return &testbed{conditions: c, apps: map[string]*fakekafka.App{}, isStopped: map[string]bool{}}
+	return &testbed{
+		conditions: c, apps: map[string]*fakekafka.App{}, isStopped: map[string]bool{},
+		early: earlyCommits{isWatched: s.service.runs(aimedCrashName)},
+	}
 }
 
 // run plays a workload, and gives the verdict.

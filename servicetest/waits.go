@@ -34,9 +34,7 @@ func (b *testbed) step() {
 		unstored = nil
 	}
 	b.observe(unstored, blocks)
-	if b.afterObserve != nil {
-		b.afterObserve()
-	}
+	b.watchCommits()
 	if b.window > 0 && time.Since(b.sentAt) >= b.gap {
 		b.sentAt = time.Now()
 		b.input.Send(min(2, b.window-b.unhandled()))

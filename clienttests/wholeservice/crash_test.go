@@ -117,11 +117,11 @@ func (d deferrer) flush(ctx context.Context, p *fakekafka.Process, cl *kgo.Clien
 }
 
 const (
-	aimedCrash = `in round \d+ of seed \d+, instance "a" had crashed while input \d+ was committed without its result`
+	aimedCrash = `instance "a" had crashed while input \d+ was committed without its result`
 	recovered  = `no input was lost after this event: ` + aimedCrash
 )
 
-var lossAtCrash = []string{anInput + `has no output; instance "a" committed past it`, `event: ` + aimedCrash,
+var lossAtCrash = []string{anInput + `has no output; instance "a" committed past it`, `event: ` + aimedCrash, `add "AimedCrash" to Service.Skip`,
 	`the test waited 1h5m\S+ for it; WaitLimit`}
 
 // crashRuns need virtual time.
@@ -131,7 +131,7 @@ var crashRuns = []run{
 	{name: "a buffer in LongChurn", only: long, fails: true, change: deferrer{}.skipping("ScaleOut", "Trickle"), want: lossAtCrash},
 	{name: "a buffer, if Skip names Faults", only: short, change: deferrer{}.skipping("Faults"), not: `crashed|risk`},
 	{name: "a buffer, beside a server in real time", only: short, change: deferrer{hasServer: true}.skipping(),
-		want: []string{`risk: input \d+ may be lost after this event: ` + aimedCrash + `; the timers of the server`}},
+		want: []string{`risk: input \d+ may be lost after this event: ` + aimedCrash + `.*; the timers of the server`}},
 	{name: "an outbox", only: short, change: deferrer{isDurable: true}.skipping(), want: []string{recovered}, not: `risk`},
 	{name: "an outbox that starts slowly", only: short, change: deferrer{isDurable: true, slowRestart: time.Minute}.skipping(), want: []string{recovered}},
 	{name: "an outbox with a lease", only: short, change: deferrer{isDurable: true, lease: time.Minute}.skipping(), want: []string{recovered}},

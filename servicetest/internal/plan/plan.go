@@ -17,11 +17,13 @@ type Choices struct {
 }
 
 const (
-	shortRounds   = 11
-	shortLength   = 2 * time.Second
-	longLength    = 12 * time.Second // it exceeds the default retries of most clients
-	blockedLength = 70 * time.Second // it exceeds the default rebalance timeouts of the Go clients
+	shortRounds = 11
+	shortLength = 2 * time.Second
+	longLength  = 12 * time.Second // it exceeds the default retries of most clients
 )
+
+// BlockedLength exceeds the default rebalance timeouts of the Go clients.
+const BlockedLength = 70 * time.Second
 
 var (
 	steady     = Round{Input: Stream}
@@ -56,19 +58,19 @@ func allPairs(random *rand.Rand, c Choices, isLong bool) (rounds []Round) {
 	random.Shuffle(len(left), func(i, j int) { left[i], left[j] = left[j], left[i] })
 	for len(left) > 0 {
 		possible := slices.DeleteFunc(slices.Clone(left), func(r Round) bool {
-			return (r.Event == Start && hasPeer) || (r.Event.endsPeer() && !hasPeer)
+			return (r.Event == Start && hasPeer) || (r.Event.EndsPeer() && !hasPeer)
 		})
 		r := slices.MaxFunc(possible, func(a, b Round) int { return priority(a, rounds) - priority(b, rounds) })
 		left = slices.DeleteFunc(left, func(other Round) bool { return other == r })
 
 		r = c.drawDetails(random, r, len(rounds), isLong)
 		isOpening := len(rounds) < openingRounds
-		if r.Event.endsPeer() { // there are more ends than starts, so b must sometimes return by itself
+		if r.Event.EndsPeer() { // there are more ends than starts, so b must sometimes return by itself
 			starts := count(left, func(r Round) bool { return r.Event == Start })
-			ends := count(left, func(r Round) bool { return r.Event.endsPeer() })
+			ends := count(left, func(r Round) bool { return r.Event.EndsPeer() })
 			r.Returns = ends > 0 && (starts == 0 || (!isOpening && random.IntN(ends) >= starts))
 		}
-		if r.Event == Start || r.Event.endsPeer() {
+		if r.Event == Start || r.Event.EndsPeer() {
 			hasPeer = r.Event == Start || r.Returns
 		}
 		rounds = append(rounds, r)
@@ -89,7 +91,7 @@ func (c Choices) drawDetails(random *rand.Rand, r Round, index int, isLong bool)
 	case index < openingRounds:
 		r.Input = Burst
 	case isLong && blocksWork && r.Event == Start:
-		r.Input, r.IsPartial, r.Length = Stream, false, blockedLength
+		r.Input, r.IsPartial, r.Length = Stream, false, BlockedLength
 	case isLong && random.IntN(2) == 0:
 		r.Length = max(r.Length, longLength)
 	}
@@ -101,10 +103,10 @@ func (c Choices) drawDetails(random *rand.Rand, r Round, index int, isLong bool)
 }
 
 func (c Choices) pairs() (pairs []Round) {
-	hasPeer := slices.Contains(c.Events, Start) && slices.ContainsFunc(c.Events, Event.endsPeer)
+	hasPeer := slices.Contains(c.Events, Start) && slices.ContainsFunc(c.Events, Event.EndsPeer)
 	for _, condition := range append([]Condition{Healthy}, c.Conditions...) {
 		for _, event := range append([]Event{NoEvent}, c.Events...) {
-			needsPeer := event == Start || event.endsPeer()
+			needsPeer := event == Start || event.EndsPeer()
 			if r := (Round{Condition: condition, Event: event}); event < HungCall && !r.IsSteady() && (hasPeer || !needsPeer) {
 				pairs = append(pairs, r)
 			}
@@ -119,7 +121,7 @@ const openingRounds = 2
 // priority prefers the conditions and events that the earlier rounds have used least. The opening rounds
 // avoid failures, because a restart of instance a would discard what they leave behind.
 func priority(r Round, earlier []Round) int {
-	movesPartitions := r.Event == Start || r.Event.endsPeer()
+	movesPartitions := r.Event == Start || r.Event.EndsPeer()
 	if len(earlier) < openingRounds && movesPartitions && !r.Condition.IsFailure() {
 		return 1 + int(r.Condition)
 	}

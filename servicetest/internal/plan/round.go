@@ -1,5 +1,5 @@
-// Package plan turns a seed into the rounds of the subtests Churn and LongChurn. It uses no
-// testing.T, cluster or clock.
+// Package plan turns a seed into the rounds of the subtests Churn and LongChurn, and has the fixed rounds
+// of others. It uses no testing.T, cluster or clock.
 package plan
 
 import (
@@ -30,6 +30,7 @@ const (
 	Few Input = iota
 	Burst
 	Stream
+	Backlog // no seed draws it
 )
 
 // A Condition lasts during the input and the event of a round.
@@ -41,6 +42,7 @@ const (
 	SlowCommits
 	SlowWrites
 	SlowCalls
+	SlowWork // both writes and calls; no seed draws it
 	FailingCommits
 	FailingWrites
 	FailingCalls
@@ -50,7 +52,7 @@ const (
 func (c Condition) IsFailure() bool { return c >= FailingCommits }
 
 func (c Condition) String() string {
-	return []string{"", "slow commits", "slow writes", "slow calls", "failing commits", "failing writes", "failing calls"}[c]
+	return []string{"", "slow commits", "slow writes", "slow calls", "slow writes and calls", "failing commits", "failing writes", "failing calls"}[c]
 }
 
 // An Event happens once in a round.
@@ -71,7 +73,8 @@ const (
 	NewPartitions
 )
 
-func (e Event) endsPeer() bool { return e == Stop || e == Crash }
+// EndsPeer reports whether the event ends instance b.
+func (e Event) EndsPeer() bool { return e == Stop || e == Crash }
 
 var eventTexts = [...]struct{ brief, whole string }{
 	Start:         {"start", `instance "b" had started`},
@@ -88,6 +91,9 @@ var eventTexts = [...]struct{ brief, whole string }{
 
 // IsSteady reports whether the round has only input.
 func (r Round) IsSteady() bool { return r.Condition == Healthy && r.Event == NoEvent }
+
+// OutlastsRebalance reports whether the Length of the round begins only when its rebalance has ended.
+func (r Round) OutlastsRebalance() bool { return r.Input == Backlog && r.Condition == SlowWork }
 
 // Brief returns a few words for a list of rounds.
 func (r Round) Brief() string {
@@ -106,14 +112,16 @@ func (r Round) String() string {
 	if r.Event >= HungCall {
 		return fmt.Sprintf(eventTexts[r.Event].whole, r.Length)
 	}
-	text := []string{"a few inputs had arrived", "a burst of input had arrived", "input kept arriving"}[r.Input]
+	text := []string{"a few inputs had arrived", "a burst of input had arrived", "input kept arriving", "a deep backlog had arrived"}[r.Input]
 	if r.IsSteady() {
 		return text + ", and nothing was disturbed"
 	}
 	if r.Event != NoEvent {
 		text += ", and " + eventTexts[r.Event].whole
 	}
-	if r.Condition != Healthy {
+	if r.OutlastsRebalance() {
+		text += fmt.Sprintf(", with %s until the end of the rebalance", r.Condition)
+	} else if r.Condition != Healthy {
 		text += fmt.Sprintf(", during %s of %s%s", (r.Lead + r.Length).Round(time.Second), r.Condition, r.detail())
 	}
 	if r.Returns {
