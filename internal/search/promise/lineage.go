@@ -115,24 +115,22 @@ func sameIdentity(outputs, inputs []fakekafka.Record, identify Identity) (source
 
 // copiedField is like sameIdentity for a unique field of the input whose values are in a field of the
 // output. Small numbers match by chance. So that field must be the promise's ID, have the same name,
-// or have each value once; and all such pairs of fields must lead to the same inputs.
+// or have each value as often as the input does; and all such pairs of fields must lead to the same
+// inputs. A field is unique if only equal inputs share a value.
 func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []string, field string) {
 	in, out := columns(inputs), columns(outputs)
 	if _, ok := out[idField]; ok {
 		out = map[string]map[int]string{idField: out[idField]}
 	}
-	keys := map[string]bool{}
-	for _, r := range inputs {
-		keys[quote(r.Key)] = true
+	keys, contents := map[string]bool{}, make([]string, len(inputs))
+	for i, r := range inputs {
+		keys[quote(r.Key)], contents[i] = true, content(r)
 	}
 	keepsKeys := !slices.ContainsFunc(outputs, func(r fakekafka.Record) bool { return !keys[quote(r.Key)] })
 	var agreed []int
 	for _, from := range slices.Sorted(maps.Keys(in)) {
-		index := map[string]int{}
-		for i, value := range in[from] {
-			index[value] = i
-		}
-		if len(index) < len(in[from]) {
+		index, isUnique := firstWithValue(in[from], contents)
+		if !isUnique {
 			continue
 		}
 		for to, values := range out {
@@ -147,7 +145,7 @@ func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []
 			}
 			switch {
 			case len(found) < len(outputs):
-			case to != idField && lastPart(to) != lastPart(from) && !isPermutation(found, len(index)):
+			case to != idField && lastPart(to) != lastPart(from) && !haveSameValues(values, in[from]):
 			case agreed != nil && !slices.Equal(agreed, found):
 				return nil, ""
 			default:
@@ -158,7 +156,7 @@ func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []
 		}
 	}
 	for _, i := range agreed {
-		sources = append(sources, content(inputs[i]))
+		sources = append(sources, contents[i])
 	}
 	return sources, field
 }
@@ -183,8 +181,23 @@ func columns(records []fakekafka.Record) map[string]map[int]string {
 
 func lastPart(field string) string { return field[strings.LastIndexAny(field, ":.")+1:] }
 
-func isPermutation(indexes []int, n int) bool {
-	return len(indexes) == n && len(slices.Compact(slices.Sorted(slices.Values(indexes)))) == n
+// firstWithValue returns the index of the first record with each value of a column. It reports false if
+// records with different contents share a value.
+func firstWithValue(column map[int]string, contents []string) (index map[string]int, isUnique bool) {
+	index = map[string]int{}
+	for _, i := range slices.Sorted(maps.Keys(column)) {
+		if first, seen := index[column[i]]; !seen {
+			index[column[i]] = i
+		} else if contents[first] != contents[i] {
+			return nil, false
+		}
+	}
+	return index, true
+}
+
+// haveSameValues reports whether two columns have each value equally often.
+func haveSameValues(a, b map[int]string) bool {
+	return slices.Equal(slices.Sorted(maps.Values(a)), slices.Sorted(maps.Values(b)))
 }
 
 // fieldName returns the name that fieldsOf has for the field of an ID.

@@ -141,7 +141,7 @@ func only(found map[string]origin) (origin, bool) {
 // Parked is what the dead letters of one run account for.
 type Parked struct {
 	*DeadLetters
-	// once and copies count the parked records by ID, without and with their duplicates.
+	// once and copies count the parked records by ID, without and with the letters that repeat a place.
 	once, copies map[string]int
 	// want and got count the letters that the reference's run also has, by the name of their origin.
 	want, got map[string]int
@@ -173,8 +173,11 @@ func (d *DeadLetters) Match(letters []Letter, inputs Topics, clean *Parked) *Par
 			p.got[o.name]++
 			continue
 		}
+		// A letter that names no place may belong to any of several equal inputs. Only those inputs have
+		// its outputs, so counting each such letter cannot hide the loss of a different record.
+		isRepeated := o.at != position{} && seen[source{o.name, o.at}]
 		for _, id := range o.outputs {
-			if p.copies[id]++; !seen[source{o.name, o.at}] {
+			if p.copies[id]++; !isRepeated {
 				p.once[id]++
 			}
 			p.keys[d.keys[id]] = true

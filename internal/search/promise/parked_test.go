@@ -121,7 +121,24 @@ func TestEqualInputsAreToldApartByTheirPlace(t *testing.T) {
 	ref := reference(t, "", in...)
 	require.Empty(t, parked(ref, "", in, nil, from("0"), from("1")).Missing(nil))
 	require.Contains(t, parked(ref, "", in, nil, from("0"), from("0")).Missing(nil), "(1 of 2)")
-	require.Contains(t, parked(ref, "", in, nil, in...).Missing(nil), "(1 of 2)")
+}
+
+func TestEqualInputsCanEachBeParked(t *testing.T) {
+	again := func(records []fk.Record) []fk.Record { return append(slices.Clone(records), records[0]) }
+	in := again(orders)
+	for _, format := range []string{`{"id":%d,"cents":5}`, `{"id":%d,"paid":true}`, `{"order":"%d"}`} {
+		out := again(each(format))
+		ref := reference(t, "", out...)
+		for form, letter := range map[string]fk.Record{"input": in[0], "output": out[0], "envelope": fk.V(`{"record":` + string(in[0].Value) + `}`)} {
+			name := format + " " + form
+			one, both := parked(ref, "", in, nil, letter), parked(ref, "", in, nil, letter, letter)
+			require.Empty(t, one.Missing(out[:3])+one.Surplus(out[:3]), name)
+			require.Contains(t, one.Missing(out[1:3]), "(1 of 2)", name)
+			require.Empty(t, both.Missing(out[1:3])+both.Surplus(out[1:3]), name)
+			require.NotEmpty(t, both.Missing(out[2:3]), name)
+			require.NotEmpty(t, both.Surplus(out[:3]), name)
+		}
+	}
 }
 
 func TestRecordsThatTheReferenceParks(t *testing.T) {
