@@ -82,8 +82,10 @@ const SecondInstance Kind = "second-instance"
 // when it exits, even without an error, or has not written to the topic for [Scenario].StallLimit.
 // One that keeps trying is restarted after [Scenario].OutageLimit.
 //
-// With [DefaultFaults], a search tries it on the topics that have a [Promise]. List it in
-// [Scenario].Faults to try it on every topic.
+// With [DefaultFaults], a search tries it on every topic that the application writes. If that topic has
+// no [Promise], a failed run in which the application may have parked the record is reported as not
+// covered: one that writes to a topic, URL or table that the run without faults does not use. List the
+// kind in [Scenario].Faults to count such a run as a failure.
 const PermanentError Kind = "permanent-error"
 
 // RejectedWrite rejects one Produce as [PermanentError] does, but accepts the writes that follow it.
@@ -91,8 +93,8 @@ const PermanentError Kind = "permanent-error"
 // not written to the topic for [Scenario].StallLimit. [OrderPerKey] is not checked in such a run,
 // because writes that are already on their way overtake the rejected one.
 //
-// With [DefaultFaults], a search tries it wherever it tries PermanentError, unless the topic has
-// no other promise than OrderPerKey.
+// With [DefaultFaults], a search tries it wherever it tries PermanentError, unless OrderPerKey is the
+// only promise of the topic.
 const RejectedWrite Kind = "rejected-write"
 
 // RejectedPartition is a [RejectedWrite] for one partition of a Produce that has several, as when one
@@ -117,7 +119,11 @@ const UnreadablePartition Kind = "unreadable-partition"
 // to the steps of external.RoundTripper, and to HTTP/1 without TLS through external.Proxy.
 //
 // The application may stop or retry. The process is restarted when it exits, or has not made that call for
-// [Scenario].StallLimit. A search uses this kind only if [Scenario].Faults lists it.
+// [Scenario].StallLimit.
+//
+// With [DefaultFaults], a search tries it at every such step. A failed run in which the application may
+// have parked the record is reported as not covered; see [PermanentError]. List the kind in
+// [Scenario].Faults to count such a run as a failure.
 const HTTPError Kind = "http-error"
 
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
@@ -130,8 +136,8 @@ const (
 
 // DefaultFaults returns the default value of [Scenario].Faults. None of these kinds destroys data.
 //
-// A search that has all of them also tries [TakePartitions], [PermanentError], [RejectedWrite] and
-// [RejectedPartition], under the conditions that those kinds describe.
+// A search that has all of them also tries [TakePartitions], [PermanentError], [RejectedWrite],
+// [RejectedPartition] and [HTTPError], under the conditions that those kinds describe.
 func DefaultFaults() []Kind { return convert(schedule.Defaults(), publicKind) }
 
 func publicKind(k schedule.Kind) Kind { return Kind(k) }

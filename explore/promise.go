@@ -23,7 +23,7 @@ const (
 //
 // When the scenario's Test has returned, the search waits for the output of the processes that are
 // still running, stops them, and compares. Two runs without faults must have the same output, or
-// for [LastPerKey] the same last values.
+// for [LastPerKey] the same last values. The search fails if no process writes to the topic.
 type Promise struct {
 	Topic     string
 	Guarantee Guarantee

@@ -200,13 +200,13 @@ func TestExploreDoesNotTakeLoadedRecordsForOutput(t *testing.T) {
 	ends(t, exploreCommand(t, flags, relayCommand()), 0, "0 failures")
 }
 
-func TestExploreNotesALoadedTopicIfTheResultCanFail(t *testing.T) {
+func TestExploreRejectsALoadedTopicWithAnyPromise(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	for _, flags := range []string{"-out out", "-promise exactly-once", "-promise last-per-key", "-dead-letter out", "-check true"} {
 		t.Run(flags, func(t *testing.T) {
 			t.Parallel()
-			explores(t, "-topic out -out in -replay "+crashAfterProduce+" "+flags, relayCommand(), 0, "no process produced to in ")
+			explores(t, "-topic out -out in -replay "+crashAfterProduce+" "+flags, relayCommand(), 2, "wrote nothing to -out in; it wrote to out")
 		})
 	}
 }

@@ -60,13 +60,17 @@ func posting(on503 func(ctx context.Context, retry func() error) error) explore.
 	return s
 }
 
-func TestIgnoredHTTPErrorIsFoundOnlyIfTheKindIsListed(t *testing.T) {
+func TestIgnoredHTTPErrorIsFound(t *testing.T) {
 	t.Parallel()
 	s := posting(func(context.Context, func() error) error { return nil })
 	requireFinding(t, s, "http-error:worker/External/api+POST+%2Fevents#1")
 
 	s.Faults = nil
-	s.Filter = func(f explore.Fault) bool { return f.Kind == explore.HTTPError || f.Kind == explore.DropConnection }
+	s.Filter = func(f explore.Fault) bool { return f.Kind == explore.HTTPError }
+	requireFinding(t, s, "http-error:worker/External/api+POST+%2Fevents#1")
+	require.Contains(t, explore.Search(t, s).String(), "exclude http-error in Scenario.Filter")
+
+	s.Filter = func(f explore.Fault) bool { return f.Kind == explore.DropConnection }
 	explore.Run(t, s)
 }
 

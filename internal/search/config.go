@@ -139,7 +139,7 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	c.timing = plan.Timing{Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit, InMemory: inMemory, Bubble: bubble}.WithDefaults()
 	c.planner = plan.Options{
 		Faults: c.Faults, Filter: c.Filter, MaxFaults: c.MaxFaults, Combinations: c.Combinations,
-		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, OrderedCalls: s.Harness.Ordered,
+		Seed: c.Seed, Brokers: brokers, Bubble: bubble, OrderedCalls: s.Harness.Ordered,
 	}
 	for _, p := range s.Promises {
 		c.planner.Promised = append(c.planner.Promised, p.Topic)

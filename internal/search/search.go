@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -133,7 +134,6 @@ func (s *search) explore() (*report.Report, error) {
 		s.resetTally()
 		s.tryTiers(singles)
 	}
-	s.noteUnrejected()
 	return s.finish()
 }
 
@@ -178,7 +178,7 @@ func (s *search) finish() (*report.Report, error) {
 	if r.Inconclusive {
 		r.Advice = s.advice()
 	}
-	r.Notes = append(r.Notes, s.judge.Notes()...)
+	r.Notes = slices.Concat(r.Notes, s.judge.Notes(), s.impliedFaultNotes())
 	if hint := s.mark.Unpaced(); hint != "" && len(r.Failures) > 0 {
 		r.Notes = append(r.Notes, hint)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // recorder names and records the steps of one run. It does not depend on the injector.
@@ -19,6 +20,7 @@ type recorder struct {
 	incarnations map[*fakekafka.Process]*incarnation
 	latest       map[string]*incarnation // by process name
 	adapted      map[string]bool         // the processes that use an adapter's short timers
+	written      map[string]bool         // see plan.Baseline.Written
 	exclusive    bool                    // a client cannot run in several bubbles at once
 	namer        namer
 	calls        calls
@@ -35,6 +37,7 @@ func newRecorder(mu *sync.Mutex, clean plan.Baseline) *recorder {
 		incarnations: map[*fakekafka.Process]*incarnation{},
 		latest:       map[string]*incarnation{},
 		adapted:      map[string]bool{},
+		written:      map[string]bool{},
 		namer:        namer{topics: topicNames{}, counts: map[schedule.Step]int{}},
 		calls:        newCalls(clean.Calls),
 		progress:     progress{marks: map[groupPartition]int64{}, records: map[schedule.Step]int{}},
@@ -107,6 +110,19 @@ func (rec *recorder) note(p *fakekafka.Process, text string, fault bool) {
 	rec.trace.add(p.Name(), text, fault)
 }
 
+// noteWrite records the topics of a request, if it is a Produce.
+func (rec *recorder) noteWrite(c *fakekafka.Call) {
+	if c.API != fakekafka.Produce {
+		return
+	}
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	topics, _ := rec.namer.topicsOf(c)
+	for _, topic := range topics {
+		rec.written[topic] = true
+	}
+}
+
 func (rec *recorder) noteShortTimers(process string) {
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
@@ -125,6 +141,7 @@ func (rec *recorder) baseline() plan.Baseline {
 		Members: map[plan.Membership]int{}, Groups: map[string]string{},
 		Processes: len(rec.latest), Starts: len(rec.incarnations), NeverJoins: rec.neverJoins(),
 		Calls: rec.calls.snapshot(), Gaps: slices.Clip(rec.gaps), ShortTimers: true, Exclusive: rec.exclusive,
+		Written: sorted.Keys(rec.written),
 	}
 	for p, inc := range rec.incarnations {
 		for group, n := range inc.joins {

@@ -24,6 +24,7 @@ func (in *injector) before(c *fakekafka.Call) {
 	if cl == nil {
 		return
 	}
+	in.rec.noteWrite(c)
 	in.awaitResume(cl)
 	if in.failsInOutage(cl, c.API, "", c) || in.failsPermanently(cl, c) {
 		return

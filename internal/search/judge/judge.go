@@ -2,6 +2,7 @@
 package judge
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,7 +20,6 @@ type Judge struct {
 	topics     []string // of the promises, with their dead-letter topics
 	learned    bool     // the first run has ended
 	first      output
-	unwritten  []string     // the topics with a promise to which no process produced in the first run
 	references []*reference // one for each promise
 	confirmed  bool         // a second run agrees with the references
 	setting    func(string) string
@@ -57,6 +57,7 @@ type Run struct {
 	mu       sync.Mutex
 	output   output
 	position Position
+	broken   []Promise
 }
 
 // NewRun returns the state for one more run.
@@ -132,6 +133,7 @@ func (r *Run) judge(out output) {
 		}
 		if broken := ref.violation(out, c); broken != nil {
 			r.in.Fail(*broken)
+			r.noteBroken(ref.Promise)
 			passed = false
 		}
 		parked, unchecked = parked || c.parked, unchecked || c.unchecked
@@ -144,6 +146,20 @@ func (r *Run) judge(out output) {
 	}
 }
 
+func (r *Run) noteBroken(p Promise) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.broken = append(r.broken, p)
+}
+
+// FailedDespite reports whether the run has broken a promise that accepts the records in this
+// dead-letter topic.
+func (r *Run) FailedDespite(topic string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.broken, func(p Promise) bool { return slices.Contains(p.deadLetters(), topic) })
+}
+
 func (r *Run) finalOutput() output {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -153,15 +169,28 @@ func (r *Run) finalOutput() output {
 // Learn makes the output of the first run the reference. That run had these steps.
 func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
 	j.first, j.learned = first.finalOutput(), true
-	j.unwritten = first.unwrittenTopics()
 	for _, p := range j.promises {
 		ref, err := newReference(p, j.first, j.setting)
+		if err == nil && first.neverWrote(p.Topic) {
+			err = errUnwritten
+		}
 		if err != nil {
 			return fmt.Errorf("without any fault, topic %q cannot be checked for %s: %w%s", p.Topic, p.Guarantee, err, j.otherOutputs(steps))
 		}
 		j.references = append(j.references, ref)
 	}
 	return nil
+}
+
+var errUnwritten = errors.New("no instance wrote to it, so no fault can make it lose a record; " +
+	"connect its writer to p.Bootstrap(), or replace the promise by an assertion")
+
+// neverWrote reports whether a topic has only records that no instance has written. An application
+// without a client writes its output with Topic.Produce, which is no request. The command checks its
+// topics in Workload.Check, because it knows which records it has loaded.
+func (r *Run) neverWrote(topic string) bool {
+	hasClient := r.in.Visited(func(v schedule.Visit) bool { return v.API != fakekafka.External })
+	return r.workload == nil && hasClient && !slices.Contains(r.in.Observed().Written, topic)
 }
 
 // Compare returns an error if another run without faults differs from the reference.

@@ -2,11 +2,8 @@ package judge
 
 import (
 	"fmt"
-	"slices"
 	"sync/atomic"
 
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -20,10 +17,6 @@ type tally struct {
 // Notes returns lines for the report about how runs were judged.
 func (j *Judge) Notes() (lines []string) {
 	runs := func(n *atomic.Int64) string { return textfmt.Count(int(n.Load()), "run") }
-	if len(j.unwritten) > 0 {
-		lines = append(lines, fmt.Sprintf("no process produced to %s in the run without faults; "+
-			"a promise cannot show a loss if its topic has only loaded records", topicList(j.unwritten)))
-	}
 	if topics := j.first.pace.uncommitted; len(topics) > 0 {
 		lines = append(lines, fmt.Sprintf("runs ended by their result and the lag of the input, because the application never commits %s", topicList(topics)))
 	}
@@ -40,20 +33,6 @@ func (j *Judge) Notes() (lines []string) {
 		lines = append(lines, "in "+runs(&j.tally.unchecked)+", the last value of a key could not be checked, because a record of that key was parked")
 	}
 	return lines
-}
-
-// unwrittenTopics returns the topics with a promise to which no process has produced. It returns none
-// for an application without a client, which writes its output with Topic.Produce.
-func (r *Run) unwrittenTopics() (topics []string) {
-	if !r.in.Visited(func(v schedule.Visit) bool { return v.API != fakekafka.External }) {
-		return nil
-	}
-	for _, p := range r.promises {
-		if !r.in.Used(fakekafka.Produce, p.Topic) && !slices.Contains(topics, p.Topic) {
-			topics = append(topics, p.Topic)
-		}
-	}
-	return topics
 }
 
 func topicList(topics []string) string {

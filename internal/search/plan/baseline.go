@@ -8,6 +8,7 @@ type Baseline struct {
 	Groups      map[string]string  // by process
 	Calls       map[string]Calls   // by the name of an External step
 	Gaps        []Gap              // in the order of their steps
+	Written     []string           // the sorted topics of all Produce requests, even those that are no steps
 	Starts      int                // of all processes
 	Processes   int
 	ShortTimers bool          // every process uses an adapter

@@ -9,47 +9,25 @@ import (
 
 // This file finds out from the steps of a run what it could not show.
 
-// Unrejected returns the sorted topics whose writes the search would reject if they had a promise, and
-// never rejects.
-func (c *Options) Unrejected(visits []schedule.Visit) (topics []string) {
-	isRejected := map[string]bool{}
-	for _, v := range visits {
-		if v.API != fakekafka.Produce {
-			continue
-		}
-		for _, step := range append([]schedule.Step{v.Step}, v.Parts...) {
-			v.Step = step
-			promised := *c
-			promised.Promised = []string{step.Resource}
-			if promised.allows(schedule.PermanentError, v) {
-				topics = append(topics, step.Resource)
-			}
-			for _, k := range []schedule.Kind{schedule.PermanentError, schedule.RejectedWrite, schedule.RejectedPartition} {
-				isRejected[step.Resource] = isRejected[step.Resource] || c.allows(k, v)
-			}
-		}
-	}
-	slices.Sort(topics)
-	return slices.DeleteFunc(slices.Compact(topics), func(topic string) bool { return isRejected[topic] })
+// AllowsParking reports whether the application may respond to a fault by parking a record in a place
+// that the scenario does not check. That is so for the errors that the default faults imply, unless a
+// promise says what must happen to a rejected record. A scenario that lists the kind asks for a verdict.
+func (c *Options) AllowsParking(f schedule.Fault) bool {
+	kind := f.Kind.Selectable()
+	isUnpromised := kind.RejectsRecords() && !slices.Contains(c.Promised, f.Step.Resource)
+	return (kind == schedule.HTTPError || isUnpromised) && c.hasDefaults() && !slices.Contains(c.Faults, kind)
 }
 
-// MayHaveParked returns a write that followed an HTTPError and that the run without faults did not
-// have. It returns "" if there is none, or if the scenario lists that kind.
-func (c *Options) MayHaveParked(fired schedule.Schedule, visits []schedule.Visit, clean []schedule.Visit) string {
-	if !c.Command || !fired.HasKind(schedule.HTTPError) || slices.Contains(c.Faults, schedule.HTTPError) {
-		return ""
-	}
+// NewCall returns the name of an External step that followed a fault, may change something, and is not
+// among the steps of the run without faults. It returns "" if there is none.
+func NewCall(visits, clean []schedule.Visit) string {
 	usual := map[schedule.Step]bool{}
 	for _, v := range clean {
-		for _, name := range writesOf(v) {
-			usual[name] = true
-		}
+		usual[nameInAnyProcess(v.Step)] = true
 	}
 	for _, v := range visits {
-		for _, name := range writesOf(v) {
-			if v.Recovering && !usual[name] {
-				return name.Resource
-			}
+		if v.API == fakekafka.External && v.Recovering && !isRead(v) && !usual[nameInAnyProcess(v.Step)] {
+			return v.Resource
 		}
 	}
 	return ""

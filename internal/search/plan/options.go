@@ -19,7 +19,6 @@ type Options struct {
 	Seed                    uint64
 	Brokers                 int
 	Bubble                  bool
-	Command                 bool     // the command runs the search, so a worker may exit at any error
 	OrderedCalls            bool     // the core looks for External steps that overtake each other
 	OrderedProduces         bool     // likewise for Produce requests
 	Promised                []string // the topics that have a promise
@@ -41,11 +40,13 @@ func (c *Options) passesFilter(k schedule.Kind, v schedule.Visit) bool {
 	return c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step})
 }
 
-// selects reports whether the scenario asks for a kind. The default faults reject records only under
-// a promise, because a test's own assertions may not accept a parked record.
+// selects reports whether the scenario lists a kind, or the default faults imply it.
 func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
 	if slices.Contains(c.Faults, k) {
 		return true
+	}
+	if k == schedule.HTTPError {
+		return c.hasDefaults()
 	}
 	if k == schedule.TakePartitions {
 		// A scenario that filters out rebalances or evictions accepts what its application does when it
@@ -55,11 +56,11 @@ func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
 	if k == schedule.RejectedLastPartition { // only the core has it, wherever it has RejectedPartition
 		return false
 	}
-	topics := c.Promised
-	if k.RejectsOnce() { // its run cannot check the order
-		topics = c.Complete
+	if !k.RejectsRecords() || !k.Spec().Applies(v) {
+		return false
 	}
-	if !k.RejectsRecords() || !k.Spec().Applies(v) || !slices.Contains(topics, v.Resource) {
+	promisesOnlyOrder := slices.Contains(c.Promised, v.Resource) && !slices.Contains(c.Complete, v.Resource)
+	if k.RejectsOnce() && promisesOnlyOrder { // its run cannot check the order
 		return false
 	}
 	// An assertion that a rejected write breaks, such as one about order, breaks here too.

@@ -195,7 +195,7 @@ func (p *planner) planRestartsAfterGaps() {
 
 func (p *planner) addHTTPErrors(tier *[]schedule.Schedule, visits []schedule.Visit) {
 	for _, v := range visits {
-		if p.allows(schedule.HTTPError, v) || (v.HTTP && p.Command && p.hasDefaults()) {
+		if p.allows(schedule.HTTPError, v) {
 			p.add(tier, schedule.HTTPError, v)
 		}
 	}

@@ -37,7 +37,8 @@ func planOf(o Options, bubble bool, visits []schedule.Visit) Singles {
 
 func TestCoreHasEachClassAtTheFirstEffectAndCommit(t *testing.T) {
 	p := planOf(Options{}, false, relayVisits())
-	require.Equal(t, "[crash-after:w/OffsetCommit#2 crash-after:w/Produce#1 stall:w/Produce#1 outage:w/Produce#1]", fmt.Sprint(p.Core[:4]))
+	require.Equal(t, "[crash-after:w/OffsetCommit#2 crash-after:w/Produce#1 stall:w/Produce#1 "+
+		"permanent-error:w/Produce#1 rejected-write:w/Produce#1 outage:w/Produce#1]", fmt.Sprint(p.Core[:6]))
 	for _, s := range p.Core {
 		require.Contains(t, []string{"w/OffsetCommit#2", "w/Produce#1", "w/Fetch#1"}, s[0].Step.String())
 	}
@@ -71,16 +72,16 @@ func TestEquivalentFaultIsSkippedOnlyIfItsTwinIsPlanned(t *testing.T) {
 	require.Equal(t, "[crash-before:w/Metadata#1] [] 0", fmt.Sprint(p.Core, p.Setup, p.Equivalent))
 }
 
-func TestDefaultFaultsIncludeAPermanentErrorOnlyUnderAPromise(t *testing.T) {
+func TestDefaultFaultsIncludeAPermanentError(t *testing.T) {
 	visits := relayVisits()
 	visits[4].Resource = "out"
 	for _, c := range []struct {
 		options Options
 		want    bool
 	}{
-		{Options{}, false},
+		{Options{}, true},
 		{Options{Promised: []string{"out"}}, true},
-		{Options{Promised: []string{"other"}}, false},
+		{Options{Promised: []string{"other"}}, true},
 		{Options{Promised: []string{"out"}, Faults: append(schedule.Defaults(), schedule.SecondInstance)}, true},
 		{Options{Promised: []string{"out"}, Faults: slices.DeleteFunc(schedule.Defaults(), func(k schedule.Kind) bool { return k == schedule.AddBroker })}, true},
 		{Options{Promised: []string{"out"}, Faults: []schedule.Kind{schedule.Outage}}, false},
@@ -110,7 +111,8 @@ func only(k schedule.Kind, tier []schedule.Schedule) string {
 
 func TestRejectedPartitionHasTheLimitsOfARejectedWrite(t *testing.T) {
 	const out, none = "[rejected-partition:w/Produce/out#1]", "[]"
-	promised := []string{"out"}
+	const both = "[rejected-partition:w/Produce/audit#1 rejected-partition:w/Produce/out#1]"
+	promised := []string{"audit", "out"}
 	without := func(k schedule.Kind) func(schedule.Fault) bool {
 		return func(f schedule.Fault) bool { return f.Kind != k }
 	}
@@ -119,22 +121,22 @@ func TestRejectedPartitionHasTheLimitsOfARejectedWrite(t *testing.T) {
 		options Options
 		want    string
 	}{
-		"no promise":                {Options{}, none},
-		"a promise":                 {Options{Promised: promised, Complete: promised}, out},
-		"only the order":            {Options{Promised: promised}, none},
+		"no promise":                {Options{}, both},
+		"a promise":                 {Options{Promised: promised, Complete: promised}, both},
+		"only the order of one":     {Options{Promised: promised[:1]}, out},
 		"another list":              {Options{Complete: promised, Faults: []schedule.Kind{schedule.RejectedWrite}}, none},
 		"no permanent errors":       {Options{Complete: promised, Filter: without(schedule.PermanentError)}, none},
 		"no rejected writes":        {Options{Complete: promised, Filter: without(schedule.RejectedWrite)}, none},
 		"no rejected partitions":    {Options{Complete: promised, Filter: without(schedule.RejectedPartition)}, none},
-		"listed, despite a filter":  {Options{Faults: listed, Filter: without(schedule.PermanentError)}, "[rejected-partition:w/Produce/audit#1 rejected-partition:w/Produce/out#1]"},
-		"only the second, filtered": {Options{Complete: promised, Filter: func(f schedule.Fault) bool { return f.Step.Occurrence == 2 }}, "[rejected-partition:w/Produce/out#2]"},
+		"listed, despite a filter":  {Options{Faults: listed, Filter: without(schedule.PermanentError)}, both},
+		"only the second, filtered": {Options{Complete: promised, Filter: func(f schedule.Fault) bool { return f.Step.Occurrence == 2 }}, "[rejected-partition:w/Produce/audit#2 rejected-partition:w/Produce/out#2]"},
 	} {
 		require.Equal(t, c.want, only(schedule.RejectedPartition, planOf(c.options, false, withParts(2)).Core), name)
 	}
 }
 
 func TestRejectedPartitionIsPlannedOnceForEachRequestWithSeveral(t *testing.T) {
-	p := planOf(Options{Complete: []string{"out"}}, false, withParts(2, 3, 6))
+	p := planOf(Options{Filter: func(f schedule.Fault) bool { return f.Step.Resource == "out" }}, false, withParts(2, 3, 6))
 	require.Equal(t, "[rejected-partition:w/Produce/out#1]", only(schedule.RejectedPartition, p.Core))
 	require.Equal(t, "[rejected-partition:w/Produce/out#3 rejected-partition:w/Produce/out#4]", only(schedule.RejectedPartition, p.Repeats))
 }
@@ -171,14 +173,13 @@ func TestUnreadablePartitionIsPlannedOnlyIfListed(t *testing.T) {
 	require.Equal(t, "[unreadable-partition:w/Fetch#3]", only(schedule.UnreadablePartition, p.Repeats))
 }
 
-func TestOnlyTheCommandTriesHTTPErrorByDefault(t *testing.T) {
+func TestDefaultFaultsImplyHTTPError(t *testing.T) {
 	call := func(name string, http bool) schedule.Visit {
 		return schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.External, Resource: name, Occurrence: 1}, HTTP: http}
 	}
 	visits := append(relayVisits(), call("db", false), call("api", true))
-	inGo, command := planOf(Options{}, false, visits), planOf(Options{Command: true}, false, visits)
-	require.Empty(t, inGo.Optional)
-	require.Equal(t, "[http-error:w/External/api#1]", fmt.Sprint(command.Optional))
-	require.Equal(t, inGo.Core, command.Core)
-	require.Empty(t, planOf(Options{Command: true, Faults: []schedule.Kind{schedule.Stall}}, false, visits).Optional)
+	require.Equal(t, "[http-error:w/External/api#1]", fmt.Sprint(planOf(Options{}, false, visits).Optional))
+	withoutIt := func(f schedule.Fault) bool { return f.Kind != schedule.HTTPError }
+	require.Empty(t, planOf(Options{Filter: withoutIt}, false, visits).Optional)
+	require.Empty(t, planOf(Options{Faults: []schedule.Kind{schedule.Stall}}, false, visits).Optional)
 }

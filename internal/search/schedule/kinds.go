@@ -221,6 +221,14 @@ func (k Kind) RejectsOnce() bool { return k == RejectedWrite || k.RejectsPartiti
 // RejectsPartition reports whether the other partitions of the rejected Produce are stored.
 func (k Kind) RejectsPartition() bool { return k == RejectedPartition || k == RejectedLastPartition }
 
+// Selectable returns the kind by which a scenario selects a rejection. It returns other kinds unchanged.
+func (k Kind) Selectable() Kind {
+	if k == RejectedLastPartition {
+		return RejectedPartition
+	}
+	return k
+}
+
 // RestartsIdle reports whether the application may stop at the error, so that the search restarts it.
 func (k Kind) RestartsIdle() bool {
 	return k.RejectsRecords() || k == UnreadablePartition || k == HTTPError

@@ -10,7 +10,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/search/judge"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -74,9 +73,8 @@ func (r *run) behind(groups []string, err error) error {
 	return errors.New(few(lines, "\n"))
 }
 
-// writtenTopics returns the sorted topics that have grown since the workers started. The judge's note
-// counts only the Produce requests of processes, because a Go test may load records at any time. That
-// is too little to reject a search: another client, such as an outbox relay, may write the output.
+// writtenTopics returns the sorted topics that have grown since the workers started. Unlike a search in
+// Go, it counts the records of every client, because an outbox relay cannot be one of the workers.
 func (r *run) writtenTopics() []string {
 	sizes := topicSizes(r.k)
 	maps.DeleteFunc(sizes, func(topic string, n int64) bool { return n == r.input[topic] })
@@ -101,16 +99,6 @@ func (r *run) missingOutput(groups []string) error {
 		return fmt.Errorf("%s or to any other topic", text)
 	}
 	return nil
-}
-
-// resultCanFail reports whether a later run could have a wrong result. A topic that has only loaded
-// records cannot lose any, but some promises also notice an added or parked record.
-func (r *run) resultCanFail() bool {
-	written := r.writtenTopics()
-	return r.Check != "" || slices.ContainsFunc(r.Scenario.Promises, func(p judge.Promise) bool {
-		noticesAdditions := p.Guarantee == judge.ExactlyOnce || p.Guarantee == judge.LastPerKey
-		return slices.Contains(written, p.Topic) || noticesAdditions || p.DeadLetter != ""
-	})
 }
 
 func (r *run) inputHint() string {

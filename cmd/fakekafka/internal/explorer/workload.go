@@ -16,7 +16,7 @@ func (w workload) PrintedError() string { return w.r.output.printedError() }
 
 func (w workload) Check() (retry bool, _ error) {
 	// The judge sees only that each -out topic has records, but they may all have been loaded.
-	if w.r.first && !w.r.resultCanFail() {
+	if w.r.first {
 		if err := w.r.missingOutput(nil); err != nil {
 			return w.r.ctx.Err() == nil, err
 		}

@@ -1,0 +1,67 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// This file handles the failures of an application that may have parked a record in a place that the
+// scenario does not check.
+
+// excuseParking removes the failure of a run in which the application may have parked a record.
+func (s *search) excuseParking(res *result) {
+	i := slices.IndexFunc(res.Fired, s.planner.AllowsParking)
+	if res.Failure == nil || res.Ending != inject.Finished || i < 0 {
+		return
+	}
+	target := s.newTarget(res)
+	if target == "" {
+		return
+	}
+	kind := res.Fired[i].Kind.Selectable()
+	res.Failure, res.Unproven = nil, res.Fired
+	res.uncovered = fmt.Sprintf("%s, because the worker then wrote to %s, where it may have parked the record; "+
+		"to judge such a run, add %[1]s to %[3]s", kind, textfmt.Printable(target), s.setting("Scenario.Faults"))
+}
+
+// newTarget returns a topic or call with which a failed run has written, unlike the run without faults.
+// It returns "" if there is none.
+func (s *search) newTarget(res *result) string {
+	for _, topic := range res.Baseline.Written {
+		if !slices.Contains(s.baseline.Written, topic) && !res.judged.FailedDespite(topic) {
+			return topic
+		}
+	}
+	return plan.NewCall(res.Visits, s.visits)
+}
+
+// impliedFaultNotes says how to omit a fault if a failure needs it, and only the default faults imply it.
+// The search cannot see a record that the application parks without a step.
+func (s *search) impliedFaultNotes() (lines []string) {
+	isUnaffected := func(faults schedule.Schedule) bool { return !slices.ContainsFunc(faults, s.planner.AllowsParking) }
+	for _, found := range s.report.Failures {
+		if len(s.Replay) == 0 && !isUnaffected(found.Schedule) && !slices.ContainsFunc(found.Similar, isUnaffected) {
+			lines = append(lines, s.impliedFaultNote(found))
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
+
+func (s *search) impliedFaultNote(found report.Finding) string {
+	tries, kind := "rejects writes to every topic", schedule.PermanentError
+	if found.Schedule.HasKind(schedule.HTTPError) {
+		tries, kind = "tries the status 503", schedule.HTTPError
+	}
+	remedy := fmt.Sprintf("exclude %s in Scenario.Filter", kind)
+	if s.Command != nil {
+		remedy = "list the kinds to try in " + s.setting("Scenario.Faults")
+	}
+	return fmt.Sprintf("by default, the search %s; if the application may drop such a record, or parks it without a step, %s", tries, remedy)
+}
