@@ -6,19 +6,29 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"strconv"
+	"strings"
 	"time"
 )
 
 // requestTime is how long a proxy waits for the rest of a request that it does not forward.
 const requestTime = time.Second
 
+// errorPage is not JSON, because a load balancer does not know the error format of the API behind it.
+const errorPage = "<html><body><h1>503 Service Unavailable</h1><p>Injected by fakekafka.</p></body></html>\n"
+
 // unavailable returns the response of a load balancer that has no server. req may be nil.
 func unavailable(req *http.Request) *http.Response {
-	return &http.Response{
+	resp := &http.Response{
 		Status: "503 Service Unavailable", StatusCode: http.StatusServiceUnavailable,
-		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: http.Header{"Content-Length": {"0"}}, Body: http.NoBody, Request: req,
+		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Request: req,
+		Header:        http.Header{"Content-Type": {"text/html"}, "Content-Length": {strconv.Itoa(len(errorPage))}},
+		ContentLength: int64(len(errorPage)), Body: io.NopCloser(strings.NewReader(errorPage)),
 	}
+	if req != nil && req.Method == http.MethodHead {
+		resp.Body = http.NoBody
+	}
+	return resp
 }
 
 // refuse responds with 503 to the request that begins with head, and ends the connection.

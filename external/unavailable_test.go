@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -32,9 +33,40 @@ func TestProxyRespondsWith503AndForwardsNothing(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, http.StatusServiceUnavailable, resp.StatusCode)
 			require.True(t, resp.Close)
+			requireErrorPage(t, resp)
 			forwarded, err := io.ReadAll(server)
 			require.NoError(t, err)
 			require.Empty(t, forwarded)
 		})
 	}
 }
+
+func requireErrorPage(t *testing.T, resp *http.Response) {
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	require.NoError(t, err)
+	require.Equal(t, "text/html", resp.Header.Get("Content-Type"))
+	if resp.Request != nil && resp.Request.Method == http.MethodHead {
+		require.Empty(t, body)
+		return
+	}
+	require.True(t, strings.HasPrefix(string(body), "<html>"), "%q", body)
+	require.Len(t, body, int(resp.ContentLength))
+}
+
+func TestRoundTripperRespondsWithAnErrorPage(t *testing.T) {
+	for _, method := range []string{http.MethodPost, http.MethodHead} {
+		h := start(t)
+		h.inject("api "+method+" /events", func(func() error) error { return core.ErrUnavailable })
+		req, err := http.NewRequestWithContext(t.Context(), method, "http://api.invalid/events", nil)
+		require.NoError(t, err)
+		resp, err := external.RoundTripper(h.p, "api", unreachable{}).RoundTrip(req)
+		require.NoError(t, err)
+		require.Equal(t, http.StatusServiceUnavailable, resp.StatusCode)
+		requireErrorPage(t, resp)
+	}
+}
+
+type unreachable struct{}
+
+func (unreachable) RoundTrip(*http.Request) (*http.Response, error) { return nil, io.ErrClosedPipe }
