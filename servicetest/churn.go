@@ -1,12 +1,14 @@
 package servicetest
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/exitnote"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/growth"
@@ -118,13 +120,13 @@ func (c *churner) play(rounds ...plan.Round) bool {
 			c.timeouts.Short += r.Length
 			c.timeouts.Long += r.Length
 		}
-		group, news, a := c.g.State(), c.watchGroup(), c.apps["a"].Process()
+		group, news := c.g.State(), c.watchWhileRunning("a")
 		mark := c.checker.Mark()
 		c.playRound(r)
 		c.awaitRetries(c.handledSoFar())
 		c.catchUp(mark)
-		if isDeployment := r.Event == plan.Start || r.Event == plan.Stop; isDeployment && a == c.apps["a"].Process() {
-			c.checkExpiries(r, group, news())
+		if events, isDeployment := news(), r.Event == plan.Start || r.Event == plan.Stop; isDeployment {
+			c.checkExpiries(r, group, events)
 		}
 		c.timeouts = timeouts
 		if c.isDrawn { // only those subtests look for leaks
@@ -132,6 +134,20 @@ func (c *churner) play(rounds ...plan.Round) bool {
 		}
 	}
 	return len(c.noted) == 0
+}
+
+// watchWhileRunning is like watchGroup, but news must be called once. It omits the events after the end of the
+// instance's current incarnation, because that end explains an expiry. An expiry may also cause the end.
+func (b *testbed) watchWhileRunning(name string) (news func() []fakekafka.Event) {
+	all, endedAt := b.watchGroup(), make(chan time.Time, 1)
+	stop := context.AfterFunc(b.apps[name].Process().Context(), func() { endedAt <- b.k.Now() })
+	return func() []fakekafka.Event {
+		if stop() {
+			return all()
+		}
+		end := <-endedAt
+		return slices.DeleteFunc(all(), func(e fakekafka.Event) bool { return e.At.After(end) })
+	}
 }
 
 // begin names a round in the report, and applies its rules.
@@ -223,7 +239,8 @@ func (c *churner) catchUp(round verdict.Mark) {
 			c.input.Send(c.profile.backlog())
 			c.awaitResults()
 		}
-		isDone := c.linger(time.Second+2*c.profile.commitLag, c.doneSoFar())
+		// The wait grows, because the probe may have seen a commit at a rebalance instead of the timer's.
+		isDone := c.linger(time.Second+2*c.profile.commitLag+min(time.Since(began), maxPause), c.doneSoFar())
 		isParked, isRepeated := c.checker.FlawsSince(mark)
 		if isDone && !isParked && (!isRepeated || c.hasPeer()) {
 			return
@@ -238,7 +255,9 @@ func (c *churner) catchUp(round verdict.Mark) {
 		if isParked && waited > usualBreaker {
 			c.logRisk("the service still parked valid input %s after this event: %s", waited, c.observer.LatestNote())
 		}
-		c.linger(min(time.Second+waited, maxPause), never)
+		if isDone {
+			c.linger(min(time.Second+waited, maxPause), never)
+		}
 		mark = c.checker.Mark()
 		c.sendWave(0)
 	}
