@@ -116,6 +116,34 @@ func (d deferrer) flush(ctx context.Context, p *fakekafka.Process, cl *kgo.Clien
 	}
 }
 
+// only skips nothing but these subtests.
+func (d deferrer) only(skip ...string) func(*testing.T, *servicetest.Service) {
+	return func(t *testing.T, s *servicetest.Service) {
+		d.skipping()(t, s)
+		s.Churn, s.Skip = false, skip
+	}
+}
+
+// impatient waits 2 s for a write. It then commits, while its client keeps trying.
+func impatient(ctx context.Context, p *fakekafka.Process) error {
+	cl, err := kgo.NewClient(relay{}.options(p, nil)...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for ctx.Err() == nil {
+		records := cl.PollFetches(ctx).Records()
+		for _, r := range records {
+			cl.Produce(p.Context(), outputOf(r), nil)
+		}
+		flush, cancel := context.WithTimeout(p.Context(), 2*time.Second)
+		_ = cl.Flush(flush)
+		cancel()
+		_ = cl.CommitRecords(p.Context(), records...) // the next commit makes up for a failure
+	}
+	return nil
+}
+
 const (
 	aimedCrash = `instance "a" had crashed while input \d+ was committed without its result`
 	recovered  = `no input was lost after this event: ` + aimedCrash
@@ -129,6 +157,14 @@ var crashRuns = []run{
 	{name: "a buffer", only: short, fails: true, change: deferrer{}.skipping(), want: lossAtCrash},
 	{name: "a buffer, with other rounds", only: short, fails: true, change: deferrer{}.skipping(), want: lossAtCrash, env: "FAKEKAFKA_CHURN_SEED=2"},
 	{name: "a buffer in LongChurn", only: long, fails: true, change: deferrer{}.skipping("ScaleOut", "Trickle"), want: lossAtCrash},
+	{name: "a buffer in Backlog", only: "Backlog", fails: true, change: deferrer{}.only(), want: lossAtCrash},
+	{name: "a buffer, if Skip names AimedCrash", only: "Backlog", change: deferrer{}.only("AimedCrash"), not: `crashed`},
+	{name: "a buffer, with -short", only: "Backlog", short: true, change: deferrer{}.only(), not: `crashed`},
+	{name: "commits early only while its writes fail", only: "^BrokenWrites", fails: true, change: withFunction(impatient),
+		want: append([]string{`before that, .*failing writes`}, lossAtCrash...)},
+	{name: "an outbox has one crash", only: "Backlog|Trickle|ScaleOut|Idle", change: deferrer{isDurable: true}.only(),
+		want: []string{recovered}, not: `(?s)no input was lost.*no input was lost`},
+	{name: "an outbox in Faults", only: "^Faults", change: deferrer{isDurable: true}.only("MoreFaults"), want: []string{recovered}},
 	{name: "a buffer, if Skip names Faults", only: short, change: deferrer{}.skipping("Faults"), not: `crashed|risk`},
 	{name: "a buffer, beside a server in real time", only: short, change: deferrer{hasServer: true}.skipping(),
 		want: []string{`risk: input \d+ may be lost after this event: ` + aimedCrash + `.*; the timers of the server`}},

@@ -76,3 +76,31 @@ func TestOnlyWhatAppliesIsDrawn(t *testing.T) {
 		}
 	}
 }
+
+func TestBusyStarts(t *testing.T) {
+	briefs := func(c Choices) (all []string) {
+		for _, r := range BusyStarts(c) {
+			require.Equal(t, r.Event == Start, r.Input == Backlog)
+			require.NotContains(t, r.String(), "%!")
+			all = append(all, r.Brief())
+		}
+		return all
+	}
+	const slow = "start with slow writes and calls"
+	require.Equal(t, []string{slow, "stop", "start with failing writes", "stop", "start with failing calls"}, briefs(everything))
+	require.Equal(t, []string{slow, "crash", "start with failing calls"}, briefs(Choices{Conditions: []Condition{FailingCalls}, Events: []Event{Start, Crash}}))
+	require.Equal(t, []string{slow, "stop"}, briefs(Choices{Events: []Event{Start, Stop}}))
+	require.Equal(t, []string{slow}, briefs(Choices{Conditions: everything.Conditions, Events: []Event{Start}}))
+}
+
+func TestRepetitionFollowsTheChoices(t *testing.T) {
+	c := Choices{Conditions: []Condition{FailingWrites}, Events: []Event{Stop, Restart}, MinLength: 6 * time.Second}
+	for r, want := range map[Round]bool{
+		{Condition: SlowWork}: true, {Condition: FailingWrites, Event: Restart}: true,
+		{Condition: FailingCalls}: false, {Event: Expiry}: false, {Event: Stop}: false, // it needs Start
+	} {
+		got, applies := c.Repetition(r)
+		require.Equal(t, want, applies, r)
+		require.GreaterOrEqual(t, min(got.Lead, got.Length), c.MinLength)
+	}
+}
