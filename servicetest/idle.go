@@ -23,7 +23,7 @@ func idle(b *testbed) {
 		c.rejectCommit()
 	}
 	if slices.Contains(choices.Events, plan.Quiet) {
-		b.linger(b.profile.idleTime(), never)
+		b.rest(b.profile.idleTime(), never)
 	}
 }
 
