@@ -109,6 +109,7 @@ func (k *Cluster) On(api API) *FaultRule {
 	}
 	f.ruleHandle = core.NewRuleHandle(f.rule)
 	f.rule.At = k.callSite() // an unused rule is reported from a cleanup
+	f.rule.Injected = isCalledByHarness()
 	concurrent.Append(&k.faults, f)
 	return f
 }

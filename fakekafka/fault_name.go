@@ -2,6 +2,8 @@ package fakekafka
 
 import (
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
@@ -11,6 +13,9 @@ import (
 // nameWith returns the name that the rule has with an action. call is the action's Go form. For
 // other languages, the name lists the fields of the HTTP API.
 func (f *FaultRule) nameWith(call string, a fault.Action) string {
+	if f.rule.Injected {
+		return "an injected fault"
+	}
 	if f.k.audience() == audience.Go {
 		return f.name + call
 	}
@@ -31,6 +36,16 @@ func (f *FaultRule) nameWith(call string, a fault.Action) string {
 	add(r.After > 0, "after=%d", r.After)
 	add(r.Times > 0, "times=%d", r.Times)
 	return "fault(" + strings.Join(fields, ", ") + ")"
+}
+
+// isCalledByHarness reports whether its caller was called by package servicetest or by a search.
+func isCalledByHarness() bool {
+	const module = "github.com/fakekafka/fakekafka/"
+	var pc [1]uintptr
+	caller, _ := runtime.CallersFrames(pc[:runtime.Callers(3, pc[:])]).Next()
+	return slices.ContainsFunc([]string{"servicetest.", "servicetest/", "internal/search/"}, func(prefix string) bool {
+		return strings.HasPrefix(caller.Function, module+prefix)
+	})
 }
 
 // actionFields returns nothing for a hook, which the HTTP API cannot add.

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/text/logdigest"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -98,7 +99,7 @@ func (s *suite) onCluster(ctx context.Context, t *testing.T, sub subtest, echo b
 		p := problemOf(failure, nil)
 		p.Whole += "\nthe end of the log:\n" + strings.Join(res.Log, "\n")
 		if p.Log == nil {
-			p.Log = lastLines(res.Log)
+			p.Log = logdigest.Select(res.Log, report.LogLines)
 		}
 		o.problems = append(o.problems, p)
 	}
@@ -122,8 +123,6 @@ func replayLines(commands []shell.Line) (lines []string) {
 	}
 	return lines
 }
-
-func lastLines(log []string) []string { return log[max(0, len(log)-report.LogLines):] }
 
 // problemOf returns the problem that a testbed has attached to a failure. For a failure of the
 // cluster or of the user's own code, it completes the circumstances, which may be nil.

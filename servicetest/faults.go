@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/cause"
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/logdigest"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
@@ -164,6 +165,9 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 				found = forKafkaGo(found)
 			}
 			o.problems = append(o.problems, problemOfFinding(found))
+			for _, other := range found.Others { // each has a cause of its own
+				o.problems = append(o.problems, problemOfFinding(other))
+			}
 		}
 	}
 	var clean *search.CleanError
@@ -242,7 +246,10 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 	const rowsBeforeFault = 3
 	p := problemOf(&capture.Message{Site: f.Site, Text: f.Message, Symptom: f.Symptom}, nil)
 	p.Whole = fmt.Sprintf("%s\nthe steps around the faults:\n%s\nthe log:\n%s\n", p.Whole, f.Timeline, strings.Join(f.Log, "\n"))
-	p.Log, p.Later = lastLines(f.Log), f.Later
+	p.Later = f.Later
+	if p.Log == nil {
+		p.Log = logdigest.Select(f.Log, report.LogLines)
+	}
 	if len(f.Schedule) == 0 {
 		return p
 	}
@@ -250,23 +257,15 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 	if cause := f.Diagnosis(); cause != "" {
 		p.Cause = cause
 	}
-	var first []string
 	if !f.Confirmed {
-		first = append(first, "not confirmed: "+f.Doubt())
+		p.Facts = slices.Concat([]string{"not confirmed: " + f.Doubt()}, p.Facts)
 	}
-	if len(f.Others) > 0 {
-		first = append(first, fmt.Sprintf("another cause: %s (%s)", f.Others[0].Diagnosis(), f.Others[0].Schedule))
-	}
-	p.Facts = slices.Concat(first, p.Facts)
 	if slices.ContainsFunc(f.Schedule, isOfMoreFaults) {
 		adviseSkip(moreFaultsName, p)
 	}
 	p.Replay = append(p.Replay, replayLines(f.Replay())...)
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
-	p.Timeline = steps[:min(len(steps), report.TimelineRows+2)]
-	if f.Focus.Log+1 < len(f.Log) {
-		p.Log = f.Log[f.Focus.Log+1:] // the lines after the mark of the fault
-	}
+	p.SetSteps(steps[:min(len(steps), report.TimelineRows+2)])
 	return p
 }
 

@@ -3,6 +3,7 @@ package servicetest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -43,11 +44,18 @@ func (b *testbed) awaitFetching() {
 	fetching := make(chan error, 1)
 	go func() { fetching <- b.g.Only(b.service.In).Fetching(ctx) }()
 	why := b.poll(func() wait.Sample { return wait.Sample{Met: len(fetching) > 0} })
-	if why == nil && <-fetching != nil {
+	cancel()
+	err, got := <-fetching, ""
+	if why == nil && err != nil {
 		why = &giveUp{waited: b.timeouts.Long}
 	}
+	if unmet, ok := errors.AsType[*wait.Error](err); ok {
+		for line := range strings.Lines(unmet.Saw) {
+			got += "; " + strings.TrimSpace(line)
+		}
+	}
 	if why != nil {
-		b.failGroup([]string{"a"}, why, "wanted a stable group that fetches every partition of %s", b.service.In)
+		b.failGroup([]string{"a"}, why, "wanted a stable group that fetches every partition of %s%s", b.service.In, got)
 	}
 }
 

@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -108,7 +109,7 @@ func (b *testbed) conclude(p *report.Problem) {
 // explain adds the event, the timeline, and the state and the log of the instance to a problem.
 func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 	b.evidence().Explain(p, about)
-	p.Whole, p.Log = b.evidence().Rounds()+b.k.Timeline(), lastLines(b.t.Tail(p.Instance))
+	p.Whole, p.Log = b.evidence().Rounds()+b.k.Timeline(), b.t.Digest(p.Instance, report.LogLines)
 	if p.State == nil {
 		w := diagnose.Wait{For: diagnose.ProcessesOnly, Group: b.service.Group, Process: p.Instance, Unfinished: true}
 		_, _, state := b.diagnose(w).Explain(w)
@@ -147,13 +148,16 @@ func (b *testbed) reportWait(p *report.Problem, about *verdict.Input, w diagnose
 	cluster := b.diagnose(w)
 	ends, causes, state := cluster.Explain(w)
 	p.State = state.Lines()
-	switch {
+	switch loop := failureLoop(cluster.Processes, p.Instance, why); {
 	case why != nil && why.exited != "":
 		p.LeadWithExit(why.exited)
 		ends = nil
-	case p.Cause == "":
-		p.Cause = failureLoop(cluster.Processes, p.Instance, why)
-		ends = slices.DeleteFunc(slices.Clone(ends), func(line string) bool { return line == p.Cause })
+	case loop != "" && (p.Cause == "" || p.Kind == verdict.Stuck): // the error also explains a missing fetch
+		if p.Cause != "" {
+			p.Facts = slices.Insert(p.Facts, 0, p.Cause)
+		}
+		p.Cause = loop
+		ends = slices.DeleteFunc(slices.Clone(ends), func(line string) bool { return line == loop })
 	}
 	if b.ignored != nil { // it may be a wrong version of the missing one
 		p.Facts = append(p.Facts, b.ignored.Headline+": "+b.ignored.Facts[0])
@@ -204,7 +208,7 @@ func (b *testbed) noteEnd() {
 	if results, _ := b.checker.Left(b.checker.Mark()); results > 0 {
 		oldest := b.checker.Unfinished(b.checker.Mark())
 		p.LacksResults = true
-		p.Facts = []string{"at that time, " + b.evidence().Describe(oldest).Headline, "input: " + oldest.Input.Record.String()}
+		p.Facts = []string{"at that time, " + b.evidence().Describe(oldest).Headline, "input: " + cmp.Or(oldest.Unfinished.Blocker, oldest.Input).Record.String()}
 	}
 	b.explain(p, nil)
 	if blocker := blockerOf(b.g.State()); blocker != "" && b.isSettling {

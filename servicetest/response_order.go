@@ -40,7 +40,7 @@ func (o *responseOrder) apply(k *fakekafka.Cluster, faults schedule.Schedule) {
 	rule := k.On(fakekafka.Produce).Optional()
 	rule.Rewrite(func(c *fakekafka.Call) {
 		if slices.ContainsFunc(decode.Writes(c.Response), isRejected) {
-			rule.Remove() // a report would list it among the faults
+			rule.Remove() // the order of later responses does not matter
 		}
 		topics := c.Response.(*kmsg.ProduceResponse).Topics
 		sorted.Stable(topics, func(a, b kmsg.ProduceResponseTopic) int { return sign * cmp.Compare(a.Topic, b.Topic) })

@@ -101,14 +101,14 @@ func (in *Injector) whyIdle(r *Rule) string {
 }
 
 // RulesThatActed describes the rules that have acted, in order, for messages. It omits rules that
-// only observe, those of other scopes, and holds, which are reported separately.
+// only observe, injected ones, those of other scopes, and holds, which are reported separately.
 func (in *Injector) RulesThatActed(scope string) (lines []string) {
 	for _, r := range in.rules.all() {
 		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Before != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
 		}
 		switch n := r.Acted(); {
-		case !journal.Visible(scope, r.Scope.prefix()):
+		case r.Injected || !journal.Visible(scope, r.Scope.prefix()):
 		case n == 1:
 			lines = append(lines, r.Name+" has acted on 1 request")
 		case n > 1:

@@ -46,6 +46,9 @@ type Rule struct {
 	When func(*Call) bool
 	// Internal marks the rules of a group's holds. They are not reported if they never act.
 	Internal bool
+	// Injected marks the rules of package servicetest and of a search. The user has not written them,
+	// and the report describes their fault in its own words.
+	Injected bool
 	Optional bool   // never acting is not a failure
 	Scope    *Scope // nil for the whole cluster
 	Name     string // for messages: "On(Produce).Topic(orders).Fail(NOT_LEADER_OR_FOLLOWER)"

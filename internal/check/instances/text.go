@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/logdigest"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -195,7 +196,8 @@ func placeLines(places []goroutines.Place) (lines []string) {
 	return lines
 }
 
-// outputLines returns the last lines of a child's output. Equal lines in a row count as one.
+// outputLines returns the last lines of a child's output. Equal lines in a row count as one. If none
+// of them is an error, the latest error takes the place of the first.
 func outputLines(output string) (lines []string) {
 	var previous string
 	for raw := range strings.SplitSeq(output, "\n") {
@@ -207,7 +209,14 @@ func outputLines(output string) (lines []string) {
 			previous, lines = line, append(lines, "printed: "+line)
 		}
 	}
-	return lines[max(0, len(lines)-maxOutput):]
+	from := max(0, len(lines)-maxOutput)
+	for i, line := range slices.Backward(lines) {
+		if logdigest.IsError(line) {
+			lines[max(i, from)] = line
+			break
+		}
+	}
+	return lines[from:]
 }
 
 // list returns "a", "a and b" or "a, b and c", and counts the names beyond the first few.

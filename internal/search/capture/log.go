@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/text/logdigest"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -29,6 +30,8 @@ type runLog struct {
 	faults, others int // marks
 	firstFault     int // the index in kept of its mark
 	written        bool
+
+	digest logdigest.Digest // of all lines
 }
 
 func (l *runLog) write(p []byte) {
@@ -49,6 +52,7 @@ func (l *runLog) add(text string) {
 			continue
 		}
 		line, l.written = strings.Clone(line), true // it may be part of a long text
+		l.digest.Add(line)
 		if l.due > 0 {
 			l.kept, l.due = append(l.kept, line), l.due-1
 			continue
@@ -96,7 +100,7 @@ func (l *runLog) last(n int) []string {
 
 // lines returns a copy of the log. It is empty if there are only marks.
 func (l runLog) lines() []string {
-	l.kept, l.recent = slices.Clone(l.kept), slices.Clone(l.recent)
+	l.kept, l.recent, l.digest = slices.Clone(l.kept), slices.Clone(l.recent), logdigest.Digest{}
 	if l.add(string(l.partial)); !l.written {
 		return nil
 	}

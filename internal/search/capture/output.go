@@ -17,18 +17,18 @@ func (t *T) Log(args ...any)                 { source{T: t}.Log(args...) }
 func (t *T) Logf(format string, args ...any) { source{T: t}.Logf(format, args...) }
 func (t *T) Output() io.Writer               { return source{T: t}.Output() }
 
-// Source returns a view of t whose lines are also kept under a name, for [T.Tail].
+// Source returns a view of t whose lines are also kept under a name, for [T.Digest].
 func (t *T) Source(name string) testing.TB { return source{t, name} }
 
-// Tail returns the last lines of a source, or else those without a source. For "", it returns the
-// last lines of all.
-func (t *T) Tail(name string) []string {
+// Digest selects up to n lines of a source, or else of those without a source. For "", it selects
+// from all lines.
+func (t *T) Digest(name string, n int) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if name == "" {
-		return t.log.lines()
+		return t.log.digest.Lines(n)
 	}
-	return cmp.Or(t.sources[name], t.sources[""], new(runLog)).lines()
+	return cmp.Or(t.sources[name], t.sources[""], new(runLog)).digest.Lines(n)
 }
 
 // Mark adds a fault to the log, or another event of the timeline.

@@ -39,45 +39,61 @@ func (c commit) isPast(at verdict.Place) bool {
 	return c.Partition == at.Partition && c.Offset > at.Offset
 }
 
-// commitPast returns the index of the event that first committed past a place, or -1, and its
-// instance.
-func (e *Evidence) commitPast(at verdict.Place) (index int, by string) {
+// instance returns "" for nil.
+func (c *commit) instance() string {
+	if c == nil {
+		return ""
+	}
+	return c.by
+}
+
+// equals returns false for nil.
+func (c *commit) equals(other commit) bool {
+	return c != nil && c.Place == other.Place && c.at.Equal(other.at) && c.by == other.by
+}
+
+// firstCommit returns the first one that fits, or nil.
+func (e *Evidence) firstCommit(fits func(commit) bool) *commit {
 	for c := range e.commits {
-		if c.isPast(at) {
-			return c.event, c.by
+		if fits(c) {
+			return &c
 		}
 	}
-	return -1, ""
+	return nil
+}
+
+// commitPast returns the first commit past a place, or nil.
+func (e *Evidence) commitPast(at verdict.Place) *commit {
+	return e.firstCommit(func(c commit) bool { return c.isPast(at) })
 }
 
 // Committer returns the instance that first committed past an input, or "".
-func (e *Evidence) Committer(in *verdict.Input) string {
-	_, by := e.commitPast(in.Place())
-	return by
-}
+func (e *Evidence) Committer(in *verdict.Input) string { return e.commitPast(in.Place()).instance() }
 
-// movedBack describes the latest commit that fits and is below the one before it, or returns "".
-func (e *Evidence) movedBack(fits func(from, to commit) bool) (text string) {
+// moveBack returns the latest commit that fits and is below the one before it, with a description. It
+// returns nil and "" if there is none.
+func (e *Evidence) moveBack(fits func(from, to commit) bool) (found *commit, text string) {
 	latest := map[int32]commit{}
 	for to := range e.commits {
 		if from, ok := latest[to.Partition]; ok && to.Offset < from.Offset && fits(from, to) {
-			text = fmt.Sprintf("%s committed offset %d of %s-%d at %s, and %s moved it back to %d at %s",
+			found, text = &to, fmt.Sprintf("%s committed offset %d of %s-%d at %s, and %s moved it back to %d at %s",
 				instance(from.by), from.Offset, e.Contract.In, to.Partition, e.timeOf(from.at), instance(to.by), to.Offset, e.timeOf(to.at))
 		}
 		latest[to.Partition] = to
 	}
-	return text
+	return found, text
 }
 
-// uncommitted describes the commit that has undone the commit of a place, or returns "".
-func (e *Evidence) uncommitted(at verdict.Place) string {
-	return e.movedBack(func(from, to commit) bool { return from.isPast(at) && !to.isPast(at) })
+// undoing is moveBack for the commit that has undone the commit of a place.
+func (e *Evidence) undoing(at verdict.Place) (*commit, string) {
+	return e.moveBack(func(from, to commit) bool { return from.isPast(at) && !to.isPast(at) })
 }
 
 // CommitOutOfOrder describes a commit with which an instance has undone one of its own, or returns "".
 // It omits the commit of an input that was delivered again, as after a rebalance.
 func (e *Evidence) CommitOutOfOrder() string {
-	return e.movedBack(func(from, to commit) bool {
+	_, text := e.moveBack(func(from, to commit) bool {
 		return from.by == to.by && !e.isRedelivered(verdict.Place{Partition: to.Partition, Offset: to.Offset - 1})
 	})
+	return text
 }

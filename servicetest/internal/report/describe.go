@@ -58,14 +58,14 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 		p.Facts = []string{written(f.Earlier), written(f.Record)}
 		p.Symptom = symptom.Symptom{Topic: out, Reordered: true}
 	case verdict.CommitBeyondEnd:
-		_, by := e.commitPast(verdict.Place{Partition: f.Commit.Partition, Offset: f.Bound})
+		p.guilty = e.commitPast(verdict.Place{Partition: f.Commit.Partition, Offset: f.Bound})
 		say("%s committed offset %d of %s-%d, which ends at %d, so a restart would not continue at the next input",
-			instance(by), f.Commit.Offset, in, f.Commit.Partition, f.Bound)
+			instance(p.guilty.instance()), f.Commit.Offset, in, f.Commit.Partition, f.Bound)
 	case verdict.CommitMovedBack:
 		say("the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed", in, f.Commit.Partition, f.Bound, f.Commit.Offset)
-		p.Cause = e.uncommitted(f.Commit)
+		p.guilty, p.Cause = e.undoing(f.Commit)
 	case verdict.LateCommit:
-		p.Headline = e.uncommitted(f.Commit)
+		p.guilty, p.Headline = e.undoing(f.Commit)
 	case verdict.SameMatchers:
 		say("the outputs of inputs %d and %d cannot be told apart; make each matcher of Service.Output unique, for example with an ID from its input",
 			f.Other.Number, f.Input.Number)
@@ -80,9 +80,7 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 		say("Service.Output(%d) is invalid: %v", f.Input.Number, f.Err)
 	}
 	if f.Kind == verdict.Duplicate {
-		if text := e.uncommitted(f.Input.Place()); text != "" {
-			p.Facts = append(p.Facts, text)
-		}
+		p.guilty, p.Cause = e.undoing(f.Input.Place())
 	}
 	return p
 }
@@ -94,8 +92,7 @@ func (e *Evidence) instanceOf(f verdict.Finding) string {
 		return e.writer(f.Record.Partition, f.Record.Offset)
 	case f.Input == nil:
 	case f.Kind == verdict.Lost:
-		_, by := e.commitPast(f.Input.Place())
-		return by
+		return e.Committer(f.Input)
 	case f.Kind == verdict.Stuck || f.Kind == verdict.Uncommitted:
 		return e.Owners[f.Input.Record.Partition]
 	}
@@ -162,7 +159,7 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 	case !f.Input.HasResult():
 		p.Facts = append(p.Facts, "it is filtered or invalid, so it needs only a commit")
 	}
-	if f.Other != nil {
+	if f.Other != nil && u.Blocker == nil {
 		state := "is filtered or invalid"
 		if f.Other.HasResult() {
 			state = "already has its result"
@@ -180,14 +177,14 @@ func (e *Evidence) describeUnfinished(p *Problem, f verdict.Finding) {
 		p.Facts = append(p.Facts, e.retries(f.Input)...)
 	}
 	p.Facts = append(p.Facts, listUnfinished(u))
-	p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.fate(f)) + orUnknownLetter(u)
-	if u.WasRemoved {
-		p.Cause = "its effect was in " + e.store() + ", and was later removed"
-	} else if u.IsCommitted && !u.IsParked {
-		p.Cause = e.causeOfLoss(f.Input.Place())
-	} else if !u.IsCommitted {
-		p.Cause = e.uncommitted(f.Input.Place())
+	if u.IsCommitted {
+		p.Headline = fmt.Sprintf("%s %s; %s committed past it", e.name(f.Input), what, instance(e.Committer(f.Input)))
+		e.explainLoss(p, f)
+	} else {
+		p.Headline = fmt.Sprintf("%s %s; %s", e.name(f.Input), what, e.whereabouts(f.Input.Place()))
+		e.explainUncommitted(p, f)
 	}
+	p.Headline += orUnknownLetter(u)
 }
 
 func listUnfinished(u verdict.Unfinished) string {
@@ -207,10 +204,12 @@ func listUnfinished(u verdict.Unfinished) string {
 	return text
 }
 
+const parkedWithoutReason = "it was parked, although nothing disturbed its handling"
+
 // elsewhere lists the places that may have a missing result.
 func (e *Evidence) elsewhere(u verdict.Unfinished) (lines []string) {
-	if u.IsParked {
-		lines = append(lines, "it was parked, although nothing disturbed its handling")
+	if u.IsParked && !u.IsCommitted { // otherwise it is the cause
+		lines = append(lines, parkedWithoutReason)
 	}
 	lines = append(lines, possibleLetters(u)...)
 	if len(e.OtherTopics) > 0 {
@@ -219,34 +218,25 @@ func (e *Evidence) elsewhere(u verdict.Unfinished) (lines []string) {
 	return lines
 }
 
-// fate says what the instances have done with an unfinished input.
-func (e *Evidence) fate(f verdict.Finding) string {
+// explainLoss says how the committer of a lost input had come past it.
+func (e *Evidence) explainLoss(p *Problem, f verdict.Finding) {
 	at := f.Input.Place()
-	switch owner := e.Owners[at.Partition]; {
-	case f.Unfinished.IsCommitted:
-		_, by := e.commitPast(at)
-		return instance(by) + " committed past it"
-	case owner == "":
-		return "no instance owns its partition"
-	case e.lastFetch(func(f Fetch) bool { return f.has(at) }) != nil:
-		return "it was fetched, and " + instance(owner) + " owns its partition"
-	default:
-		return instance(owner) + " owns its partition, but has not fetched it"
+	c := e.commitPast(at)
+	p.guilty, p.rule = c, f.Rule
+	switch {
+	case f.Unfinished.WasRemoved:
+		p.guilty = nil
+		p.setCause(removed, "its effect was in "+e.store()+", and was later removed")
+	case f.Unfinished.IsParked:
+		p.setCause(parked, parkedWithoutReason)
+	case c != nil:
+		committed := fmt.Sprintf("committed offset %d at %s", c.Offset, e.timeOf(c.at))
+		fetch := e.lastFetch(func(f Fetch) bool { return f.has(at) && f.By == c.by && !f.At.After(c.at) })
+		if fetch == nil {
+			p.setCause(skipped, fmt.Sprintf("%s %s, although it had never fetched the input", instance(c.by), committed))
+			return
+		}
+		p.setCause(dropped, fmt.Sprintf("%s fetched offsets %d to %d at %s, and %s without the result of offset %d",
+			instance(c.by), fetch.First, fetch.Last, e.timeOf(fetch.At), committed, at.Offset))
 	}
-}
-
-// causeOfLoss says how the committer of a lost input had come past it.
-func (e *Evidence) causeOfLoss(at verdict.Place) string {
-	i, by := e.commitPast(at)
-	if i < 0 {
-		return ""
-	}
-	commit := e.Events[i]
-	committed := fmt.Sprintf("committed offset %d at %s", commit.Offset, e.timeOf(commit.At))
-	fetch := e.lastFetch(func(f Fetch) bool { return f.has(at) && f.By == by && !f.At.After(commit.At) })
-	if fetch == nil {
-		return fmt.Sprintf("%s %s, although it had never fetched the input", instance(by), committed)
-	}
-	return fmt.Sprintf("%s fetched offsets %d to %d at %s, and %s without the result of offset %d",
-		instance(by), fetch.First, fetch.Last, e.timeOf(fetch.At), committed, at.Offset)
 }

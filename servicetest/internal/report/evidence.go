@@ -14,6 +14,8 @@ import (
 
 // Evidence is what has happened on one cluster. It explains a problem, and never decides one.
 type Evidence struct {
+	Activity
+
 	Contract verdict.Contract
 	InputAt  func(verdict.Place) *verdict.Input // may return nil
 	Owners   map[int32]string
@@ -106,14 +108,11 @@ func (e *Evidence) wrote(partition int32, offset int64) string {
 // Explain adds the event, the repeated joins and the timeline to a problem. about is the input that
 // has failed, and may be nil.
 func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
-	notes, commit, committer := e.Notes, -1, ""
-	if about != nil && p.Kind == verdict.Lost {
-		commit, committer = e.commitPast(about.Place())
-	}
-	if commit >= 0 { // the workload may have gone on before it noticed the loss
+	notes := e.Notes
+	if about != nil && p.Kind == verdict.Lost && p.guilty != nil { // the workload may have gone on before it noticed the loss
 		notes = slices.DeleteFunc(slices.Clone(notes), func(n Note) bool {
-			isCrashOfCommitter := n.Victim != "" && n.Victim == committer
-			return n.At.After(e.Events[commit].At) && !isCrashOfCommitter
+			isCrashOfCommitter := n.Victim != "" && n.Victim == p.guilty.by
+			return n.At.After(p.guilty.at) && !isCrashOfCommitter
 		})
 	}
 	if about != nil && p.isExtraEffect {
@@ -124,7 +123,7 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		event, p.Earlier = notes[len(notes)-1], listRounds(notes[:len(notes)-1])
 	}
 	p.Event = event.Text
-	if about != nil {
+	if about != nil && p.Input == "" {
 		p.Input = e.name(about)
 	}
 	if p.Kind == verdict.Other { // the error of an instance may follow from an earlier problem of its group
@@ -134,20 +133,25 @@ func (e *Evidence) Explain(p *Problem, about *verdict.Input) {
 		p.Facts = append(p.Facts, e.repeatedJoins(event.At, about)...)
 	}
 
-	if p.Kind == verdict.Reordered { // the timeline has no writes
-		return
+	if p.Kind != verdict.Reordered { // the timeline has no writes
+		e.addTimeline(p, event)
 	}
-	// The timeline shows the event among the group's own.
+}
+
+// addTimeline shows the event among the group's own, and the guilty commit or else the latest events.
+func (e *Evidence) addTimeline(p *Problem, event Note) {
 	at := slices.IndexFunc(e.Events, func(other model.Event) bool { return other.At.After(event.At) })
 	if at < 0 {
 		at = len(e.Events)
 	}
 	events := slices.Insert(slices.Clone(e.Events), at, model.Event{At: event.At, Kind: "EVENT", Cause: event.Text})
 	focus := len(events) - 1
-	if commit >= at {
-		focus = commit + 1
-	} else if commit >= 0 {
-		focus = commit
+	// The problem may come from earlier evidence, in which the commit had another index.
+	if c := e.firstCommit(p.guilty.equals); c != nil {
+		if focus = c.event; focus >= at {
+			focus++
+		}
+		p.commitRow = fmt.Sprintf("the commit: %s committed offset %d of %s-%d at %s", instance(c.by), c.Offset, e.Contract.In, c.Partition, e.timeOf(c.at))
 	}
 	p.Timeline = timeline.Excerpt(events, e.Numbers, e.Start, []int{focus, at}, TimelineRows)
 }

@@ -37,10 +37,61 @@ type Problem struct {
 	Whole    string   // the whole message and timeline
 
 	isExtraEffect bool
+	class         causeClass
+	rule          verdict.Rule // that a loss breaks
+	guilty        *commit      // the commit that has caused it; may be nil
+	commitRow     string       // describes that commit
 }
 
-// Error returns only the kind. A search groups failures by their text, and must group them as a
-// Report does.
+// A causeClass is the evidence for the cause of an unfinished input.
+type causeClass int
+
+const (
+	unknownCause causeClass = iota
+
+	// The causes of a loss.
+	dropped
+	skipped
+	removed
+	parked
+
+	// The causes of a missing commit.
+	blocked
+	movedBack
+	otherTopic
+	noFetch
+)
+
+// setCause does nothing for an empty text.
+func (p *Problem) setCause(class causeClass, text string) {
+	if text != "" {
+		p.class, p.Cause = class, text
+	}
+}
+
+// repeats reports whether a problem probably has the cause of an earlier one. Two disturbances can
+// reach different bugs, which leave the same evidence of a loss.
+func (p *Problem) repeats(earlier *Problem) bool {
+	switch {
+	case p.Kind != earlier.Kind || p.Signature != earlier.Signature:
+		return false
+	case p.Kind == verdict.Lost:
+		return p.class == earlier.class && p.rule == earlier.rule && p.Event == earlier.Event
+	}
+	return p.class == earlier.class || p.class == unknownCause
+}
+
+// SetSteps replaces the timeline with the steps of a search. They surround the fault, so it adds the
+// guilty commit.
+func (p *Problem) SetSteps(steps []string) {
+	p.Timeline = slices.Clone(steps)
+	if p.commitRow != "" {
+		p.Timeline = append(p.Timeline, p.commitRow)
+	}
+}
+
+// Error returns only the kind. A search groups failures by their text, and then tells their
+// causes apart itself.
 func (p *Problem) Error() string { return p.Kind.String() }
 
 // SetMessage sets the headline and the message from a failure that the cluster or the user has
@@ -72,7 +123,7 @@ func (p *Problem) ShortenMessage(from string) {
 // LeadWithExit makes the exit of an instance the headline, because it has ended the wait.
 func (p *Problem) LeadWithExit(instance string) {
 	p.Facts = slices.Insert(p.Facts, 0, p.Headline)
-	p.Kind, p.Cause, p.Instance = verdict.Exited, "", instance
+	p.Kind, p.Cause, p.class, p.Instance = verdict.Exited, "", unknownCause, instance
 	p.Headline = fmt.Sprintf("instance %q has finished by itself, without an error, so it is not restarted", instance)
 }
 
@@ -92,6 +143,12 @@ func (p *Problem) text(withTimeline bool) string {
 	}
 	return heading(p.Headline, labeled("cause", p.Cause), labeled("event", p.Event), p.Message, first(p.Facts, maxFacts), p.State,
 		section("earlier rounds", p.Earlier), timeline, section("log", first(p.Log, LogLines)), p.Replay, whole)
+}
+
+// briefText omits the state and the timeline.
+func (p *Problem) briefText() string {
+	return heading(p.Headline, labeled("cause", p.Cause), labeled("event", p.Event), first(p.Facts, maxFacts),
+		section("log", first(p.Log, LogLines)), p.Replay)
 }
 
 // laterText does not shorten the lines, because they are the user's.

@@ -21,16 +21,16 @@ type entry struct {
 }
 
 // Add adds a problem that a subtest has met, and returns the text to print for it. Only the first
-// problem and each new loss get a timeline. A known problem gets one line, any error that differs,
-// and what only a search can add.
+// problem and those with a guilty commit get a timeline. A known problem gets one line, any error that
+// differs, and what only a search can add.
 func (r *Report) Add(subtest string, p *Problem) string { return r.add(subtest, p) + p.laterText() }
 
 func (r *Report) add(subtest string, p *Problem) string {
-	i := slices.IndexFunc(r.entries, func(e *entry) bool { return e.Kind == p.Kind && e.Signature == p.Signature })
+	i := slices.IndexFunc(r.entries, func(e *entry) bool { return p.repeats(e.Problem) })
 	if i < 0 {
-		isFirst := !slices.ContainsFunc(r.entries, func(e *entry) bool { return len(e.Timeline) > 0 })
+		text := r.textOfNew(p)
 		r.entries = append(r.entries, &entry{p, []string{subtest}})
-		return p.text(isFirst || p.Kind == verdict.Lost)
+		return text
 	}
 	known := r.entries[i]
 	if !slices.Contains(known.subtests, subtest) {
@@ -52,6 +52,21 @@ func (r *Report) add(subtest string, p *Problem) string {
 		return heading(headline)
 	}
 	return heading(headline, []string{p.Headline}, message, labeled("cause", p.Cause), p.Replay)
+}
+
+func (r *Report) textOfNew(p *Problem) string {
+	const maxFullLosses = 2 // one bug can lose input in every subtest
+	losses, hasTimeline := 0, false
+	for _, e := range r.entries {
+		hasTimeline = hasTimeline || len(e.Timeline) > 0
+		if e.Kind == verdict.Lost {
+			losses++
+		}
+	}
+	if p.Kind == verdict.Lost && losses >= maxFullLosses {
+		return p.briefText()
+	}
+	return p.text(!hasTimeline || p.Kind == verdict.Lost || p.guilty != nil)
 }
 
 // Summary returns a line for each problem, the worst first. It returns "" if there is nothing to

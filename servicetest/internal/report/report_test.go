@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -262,4 +263,52 @@ func TestLossNamesTheRetryTopic(t *testing.T) {
 		e.RetriesOf = func(*verdict.Input) []Retry { return found }
 		require.Contains(t, e.Describe(lost()).Facts, want)
 	}
+}
+
+func TestLossesWithDifferentCausesAreNotMerged(t *testing.T) {
+	for name, change := range map[string]func(*Evidence, *verdict.Finding){
+		"event":       func(e *Evidence, _ *verdict.Finding) { e.Notes[1].Text = "a write had failed" },
+		"fetch":       func(e *Evidence, _ *verdict.Finding) { e.Fetches = nil },
+		"removal":     func(_ *Evidence, f *verdict.Finding) { f.Unfinished.WasRemoved = true },
+		"parking":     func(_ *Evidence, f *verdict.Finding) { f.Unfinished.IsParked = true },
+		"dead letter": func(_ *Evidence, f *verdict.Finding) { f.Rule = verdict.NoLetter },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var r Report
+			r.Add("RollingRestart", deployment().problem(lost()))
+			e, f := deployment(), lost()
+			change(e, &f)
+			require.Regexp(t, `^input 202 .* committed past it\n +cause: .*\n +event: (?s:.*)timeline:`, r.Add("ScaleOut", e.problem(f)))
+			require.Contains(t, r.Summary(), "2 problems")
+		})
+	}
+}
+
+func TestThirdLossIsBrief(t *testing.T) {
+	var r Report
+	text := ""
+	for _, event := range []string{"first", "second", "third"} {
+		p := deployment().problem(lost())
+		p.Event, p.Replay = event, []string{"replay: go test"}
+		text = r.Add(event, p)
+	}
+	require.Regexp(t, `committed past it\n +cause: .*\n +event: third\n(?s:.*)replay: `, text)
+	require.NotContains(t, text, "timeline")
+}
+
+func TestTimelineHasTheGuiltyCommit(t *testing.T) {
+	for want, f := range map[string]verdict.Finding{
+		"committed in 0 at 103": {Kind: verdict.BadCommit, Rule: verdict.CommitBeyondEnd, Commit: verdict.Place{Offset: 103}, Bound: 102},
+		"committed in 1 at 7":   {Kind: verdict.BadCommit, Rule: verdict.CommitMovedBack, Commit: verdict.Place{Partition: 1, Offset: 7}, Bound: 101},
+	} {
+		var r Report
+		e := deployment()
+		r.Add("Zombie", e.problem(stuck(111)))
+		i := slices.IndexFunc(e.Events, func(event model.Event) bool { return event.Partitions != nil && event.Offset == 200 })
+		e.Events[i].Offset = 7
+		require.Contains(t, r.Add("Backlog", e.problem(f)), want)
+	}
+	p := deployment().problem(lost())
+	p.SetSteps([]string{"the fault"})
+	require.Equal(t, []string{"the fault", `the commit: instance "a" committed offset 103 of in-0 at +1.120s`}, p.Timeline)
 }

@@ -127,7 +127,7 @@ func (o *Observer) Evidence() report.Evidence {
 	e.IsKafkaGo, e.AsksForCommitted = settings.IsKafkaGo, settings.AsksForCommitted
 	e.Notes, e.Extras = o.notes, o.store.extras
 	e.Fetches, e.Writers = o.Requests.snapshot()
-	e.OtherTopics = o.OtherTopics()
+	e.Activity, e.OtherTopics = o.activity(), o.OtherTopics()
 	e.RetryTopics, e.RetriesOf = o.retryTopics(), o.retriesOf
 	return e
 }

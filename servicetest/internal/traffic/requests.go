@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
@@ -27,18 +28,17 @@ type Requests struct {
 
 	mu        sync.Mutex
 	settings  Settings
-	positions map[reader]int64 // a fetch session omits the partitions whose position is unchanged
+	positions map[report.Reader]report.Position // a fetch session omits the partitions whose position is unchanged
 	fetches   []report.Fetch
 	writers   map[verdict.Place]string
+
+	lastFetches  map[string]time.Time          // by instance
+	isFetched    map[string]bool               // by topic
+	otherCommits map[string]report.OtherCommit // by topic
 
 	// These have the topics that are not in the contract.
 	isRead   map[string]bool
 	weakAcks map[string]int16
-}
-
-type reader struct {
-	client    string
-	partition int32
 }
 
 // Settings has what the requests show of the clients' configuration.
@@ -64,9 +64,12 @@ func (s *Settings) AddWrites(other Settings) {
 
 func watch(k *fakekafka.Cluster, group string, c verdict.Contract) *Requests {
 	r := &Requests{
-		k: k, group: group, contract: c, positions: map[reader]int64{}, writers: map[verdict.Place]string{},
+		k: k, group: group, contract: c, positions: map[report.Reader]report.Position{}, writers: map[verdict.Place]string{},
 		isRead: map[string]bool{}, weakAcks: map[string]int16{},
+		lastFetches: map[string]time.Time{}, isFetched: map[string]bool{}, otherCommits: map[string]report.OtherCommit{},
 	}
+	k.On(fakekafka.OffsetCommit).Optional().Observe(r.committed)
+	k.On(fakekafka.TxnOffsetCommit).Optional().Observe(r.committed)
 	k.On(fakekafka.Fetch).Optional().Observe(r.fetched)
 	k.On(fakekafka.Produce).Optional().Observe(r.produced)
 	return r
@@ -86,7 +89,7 @@ func (r *Requests) Settings() Settings {
 func (r *Requests) Fetches(partition int32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	_, ok := r.positions[reader{"a", partition}]
+	_, ok := r.positions[report.Reader{Client: "a", Partition: partition}]
 	return ok
 }
 
@@ -108,16 +111,23 @@ func (r *Requests) fetched(c *fakekafka.Call) {
 		r.settings.MinBytes, r.settings.MaxWait = int(req.MinBytes), time.Duration(req.MaxWaitMillis)*time.Millisecond
 		r.settings.AsksForCommitted = req.IsolationLevel == 1
 	}
+	r.lastFetches[c.Client] = now
 	for _, p := range decode.FetchPositions(req) {
+		r.isFetched[p.Topic] = true
 		if p.Topic == r.contract.In {
-			r.positions[reader{c.Client, p.Index}] = p.Offset
+			r.positions[report.Reader{Client: c.Client, Partition: p.Index}] = report.Position{At: now, Offset: p.Offset}
 		} else if !r.isResultTopic(p.Topic) {
 			r.isRead[p.Topic] = true
 		}
 	}
 	for _, f := range decode.Fetches(c.Response) {
-		if last, ok := f.LastOffset(); ok && f.Topic == r.contract.In && len(r.fetches) < maxFetches {
-			first := r.positions[reader{c.Client, f.Index}]
+		if f.Topic != r.contract.In {
+			continue
+		}
+		reader := report.Reader{Client: c.Client, Partition: f.Index}
+		first := r.positions[reader].Offset
+		r.positions[reader] = report.Position{At: now, Offset: first, Code: wire.Code(f.Code)}
+		if last, ok := f.LastOffset(); ok && len(r.fetches) < maxFetches {
 			r.fetches = append(r.fetches, report.Fetch{At: now, By: c.Client, Partition: f.Index, First: first, Last: last})
 		}
 	}

@@ -40,6 +40,8 @@ type Checker struct {
 	mayPark        Mark // the inputs before it may be parked instead of handled
 	mayRepeat      Mark // the inputs before it were sent before a rebalance within one instance, or before Calm
 
+	sentAtResult map[int32]Mark // by partition: the mark at its latest result
+
 	isWorking     bool // the service has written or committed something
 	hasRetries    bool
 	comparedOrder bool
@@ -77,7 +79,7 @@ func New(c Contract) *Checker {
 		contract: c, byNumber: map[int]*input{}, byPlace: map[Place]*input{}, byValue: promise.Inputs{AnyKey: true},
 		catalog: match.NewCatalog(), byPattern: map[*match.Pattern]*output{}, order: promise.Order{},
 		letterCatalog: match.NewCatalog(), byLetter: map[*match.Pattern][]int{},
-		committed: map[int32]int64{}, offsets: map[int32]offsetHistory{}, invalid: map[int]bool{},
+		committed: map[int32]int64{}, offsets: map[int32]offsetHistory{}, sentAtResult: map[int32]Mark{}, invalid: map[int]bool{},
 	}
 }
 

@@ -86,12 +86,15 @@ type Finding struct {
 }
 
 // Unfinished describes the inputs that lack a result or a commit, and the Input of their finding.
-// If the finding has an Other, that is an earlier input that lacks only its commit. It may block
-// the partition.
+// If the finding has an Other, that is an earlier input that lacks only its commit.
 type Unfinished struct {
 	WithoutResult []int // the numbers of the inputs
 	WithoutCommit []int // the numbers of those that have their results
 	Sent          int   // all inputs
+
+	// Blocker is an input that needs no result, and at which the service has probably stopped. It may
+	// be nil, or in another partition.
+	Blocker *Input
 
 	IsCommitted, IsParked bool
 	WasRemoved            bool           // its effect was in the store earlier

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
@@ -125,14 +126,17 @@ func (c *Checker) GiveUp(m Mark) Finding {
 }
 
 // Unfinished returns the finding for the inputs before a mark, of which one must be unfinished. It is
-// about the first lost input, or else about one that is not committed.
+// about the first lost input, or else about the one at which the service has probably stopped.
 func (c *Checker) Unfinished(m Mark) Finding {
 	open := c.openBefore(m)
-	in, kind := c.blame(open)
+	in, kind, blocker := c.blame(m)
 	f := Finding{Kind: kind, Rule: NoCommit, Input: &in.Input, Unfinished: Unfinished{
 		Sent: len(c.inputs), IsCommitted: c.isCommitted(in), IsParked: c.isParked(in),
 		WasRemoved: in.wasRemoved, SharesLetter: len(in.rivals) > 0 && !c.isParked(in), UnknownLetters: c.unknownSince(in),
 	}}
+	if blocker != nil {
+		f.Unfinished.Blocker = &blocker.Input
+	}
 	oldest := open[slices.IndexFunc(open, func(other *input) bool { return other.Record.Partition == in.Record.Partition })]
 	if kind == Stuck && oldest != in {
 		f.Other = &oldest.Input
@@ -156,15 +160,18 @@ func (c *Checker) Unfinished(m Mark) Finding {
 	return f
 }
 
-func (c *Checker) blame(open []*input) (*input, Kind) {
+// blame returns an open input before a mark. blocker may be nil.
+func (c *Checker) blame(m Mark) (in *input, kind Kind, blocker *input) {
+	open := c.openBefore(m)
 	if i := slices.IndexFunc(open, c.isCommitted); i >= 0 {
-		return open[i], Lost
+		return open[i], Lost, nil
 	}
 	i := slices.IndexFunc(open, func(in *input) bool { return c.missing(in) > 0 })
 	if i < 0 {
-		return open[0], Uncommitted
+		return open[0], Uncommitted, nil
 	}
-	return open[i], Stuck
+	s := c.likeliestStop(m)
+	return cmp.Or(s.waiting, open[i]), Stuck, s.blocker
 }
 
 // Owners returns the client IDs of the members that own the partitions with input.

@@ -53,6 +53,7 @@ func (c *Checker) addOutput(r *match.Record) {
 	o.copies++
 	if o.copies == 1 {
 		o.first = r
+		c.noteResult(o.of)
 		c.checkOrder(o)
 	} else if c.forbidsRepeat(o.of) {
 		c.add(Finding{Kind: Duplicate, Rule: DuplicateOutput, Input: &o.of.Input, Record: r, Earlier: o.first})
@@ -71,6 +72,9 @@ func (c *Checker) addUnknown(r *match.Record) {
 
 func (c *Checker) setStored(in *input, effects int) {
 	in.wasRemoved = in.wasRemoved || effects < in.stored
+	if effects > in.stored {
+		c.noteResult(in)
+	}
 	in.stored = effects
 	if effects <= 0 {
 		return
