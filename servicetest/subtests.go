@@ -96,7 +96,7 @@ func subtests() []subtest {
 		resembles: []plan.Round{failingWrites, failingCalls},
 	}, {
 		name: "BusyJoin", play: busyJoin, role: disturbance, isLong: true, cost: cost{25 * time.Second, 8},
-		rules: roundsRules, needs: []need{needsMembers, needsTwoPartitions}, follows: []string{"ScaleOut"},
+		rules: roundsRules, needs: []need{needsMembers}, follows: []string{"ScaleOut"},
 	}, {
 		name: "Idle", play: idle, role: disturbance, isLong: true, cost: cost{12 * time.Second, 10},
 		rules: rules{duplicates: excused, restarts: afterAnyEnd, childPanicsFail: true},
