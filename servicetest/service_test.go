@@ -109,6 +109,13 @@ func TestResetMayStartAProcess(t *testing.T) {
 func TestDeadlineAsksForMoreTime(t *testing.T) {
 	s := &suite{realStart: faketime.RealNow().Add(-time.Hour), runs: tally{done: 10, left: 30}, profile: profile{instances: 1}}
 	require.Regexp(t, `^10 runs done and 30 left after 1h0m\d+s; try go test -timeout 3h.*\n.*may take about 4h`, s.explainDeadline())
+
+	setShort(t, false)
+	s.service.Reset = func(testing.TB, *fakekafka.Cluster) {}
+	require.Regexp(t, `-timeout \w+, or -short .*Service.Setup\n`, s.explainDeadline())
+	setShort(t, true)
+	s.service.Reset = nil
+	require.NotRegexp(t, `-short|Service.Setup`, s.explainDeadline())
 }
 
 func TestBacklogRepeatsTheInputThatStalledTheProbe(t *testing.T) {

@@ -234,6 +234,7 @@ func TestServices(t *testing.T) {
 					continue
 				}
 				text := readBillingTest(t, name)
+				skips += strings.Count(text, "Strict: true,") // StopWithoutStore, because the service has none
 				if client == kafkaGo {
 					skips += strings.Count(text, "Strict: true,")
 					text = strings.Replace(text, "Strict: true,", "Strict: true, "+kafkaGoSkip+",", 1)

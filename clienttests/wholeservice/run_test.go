@@ -44,6 +44,8 @@ type run struct {
 	inRealTime bool
 }
 
+const defaultSubtests = 14
+
 const anInput = `input \d+ \(in-\d, offset \d+\) `
 
 const (
@@ -156,7 +158,7 @@ var runs = []run{
 		want: []string{`may take about .*\n.*each fetch waits up to 2s for a minimum of 1048576 bytes; .*lower MinBytes`}},
 	{name: "has lowered its minimum bytes", inRealTime: true, short: true, relay: relay{minBytes: 1}, only: "Faults", not: `each fetch waits`},
 	{name: "parks in envelopes with a counter", relay: relay{hasInvalid: true}, only: "Backlog|RollingRestart|Faults", want: []string{`[1-9]\d+ parked`}},
-	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true},
+	{name: "strict, with TLS, brokers and a data directory", relay: relay{isStrict: true, adapter: true, hasInvalid: true}, skips: 1, // it has no store
 		change: func(t *testing.T, s *servicetest.Service) {
 			s.Strict = true
 			s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()))
@@ -200,16 +202,16 @@ var runs = []run{
 		change: churnWithTLS, want: []string{`PASS: TestWholeService/Churn`, `CGO_ENABLED=0 go test -tags faketime`}},
 	{name: "held calls", inRealTime: true, change: sink{}.replace, only: "ScaleOut|RollingRestart", want: []string{`(?s)(inputs, .*){4}`}},
 
-	{name: "Setenv under a parallel test", fails: true, skips: 8, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
+	{name: "Setenv under a parallel test", fails: true, skips: defaultSubtests, want: []string{setenvError}, change: func(t *testing.T, s *servicetest.Service) {
 		callsSetenv(t, s)
 		t.Parallel()
 	}},
-	{name: "wrong first record", fails: true, skips: 8, want: []string{`\$\.n: want 7, got 0`},
+	{name: "wrong first record", fails: true, skips: defaultSubtests, want: []string{`\$\.n: want 7, got 0`},
 		change: func(_ *testing.T, s *servicetest.Service) {
 			output := s.Output
 			s.Output = func(i int) []fakekafka.Record { return output(i + 7) }
 		}},
-	{name: "equal outputs", fails: true, want: []string{`outputs of inputs 0 and 1 cannot be told apart`}, skips: 8,
+	{name: "equal outputs", fails: true, want: []string{`outputs of inputs 0 and 1 cannot be told apart`}, skips: defaultSubtests,
 		change: func(_ *testing.T, s *servicetest.Service) {
 			s.Output = func(int) []fakekafka.Record { return []fakekafka.Record{fakekafka.AnyRecord()} }
 		}},
