@@ -84,8 +84,9 @@ const SecondInstance Kind = "second-instance"
 //
 // With [DefaultFaults], a search tries it on every topic that the application writes. If that topic has
 // no [Promise], a failed run in which the application may have parked the record is reported as not
-// covered: one that writes to a topic, URL or table that the run without faults does not use. List the
-// kind in [Scenario].Faults to count such a run as a failure.
+// covered: one that writes to a topic, URL or table that the run without faults does not use, or in
+// which a share group archives another record. List the kind in [Scenario].Faults to count such a run as
+// a failure.
 const PermanentError Kind = "permanent-error"
 
 // RejectedWrite rejects one Produce as [PermanentError] does, but accepts the writes that follow it.

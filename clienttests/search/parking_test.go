@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -62,6 +63,43 @@ func TestParkingWithoutAPromiseIsNotCovered(t *testing.T) {
 		s.Faults, s.Promises = nil, []explore.Promise{{Topic: "out", Guarantee: explore.AtLeastOnce}}
 		requireFinding(t, s, permanentError)
 	}
+}
+
+func TestShareGroupMayArchiveARejectedRecord(t *testing.T) {
+	t.Parallel()
+	sharing := func(onError kgo.AckStatus) explore.Scenario {
+		s := withoutPromise(func(ctx context.Context, p *fakekafka.Process) error {
+			cl, err := kgo.NewClient(append(kgotest.Opts(p, p.Name()), kgo.ShareGroup("g"), kgo.ConsumeTopics("in"), kgo.DefaultProduceTopic("out"))...)
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			for ctx.Err() == nil {
+				for r := range cl.PollFetches(ctx).RecordsAll() {
+					status := kgo.AckAccept
+					if string(r.Value) == "invalid" { // it is archived without any fault
+						status = kgo.AckReject
+					} else if forward(p, cl, r) != nil {
+						status = onError
+					}
+					r.Ack(status)
+				}
+			}
+			return nil
+		})
+		test := s.Test
+		s.Filter = func(f explore.Fault) bool { return f.Kind == explore.PermanentError }
+		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+			k.Group("g").SetConfig("share.auto.offset.reset", "earliest")
+			k.Topic("in").Produce(fakekafka.V("invalid"))
+			test(t, k)
+		}
+		return s
+	}
+	r := explore.Search(t, sharing(kgo.AckRelease))
+	require.Empty(t, r.Failures, r)
+	require.Contains(t, r.String(), "not covered: permanent-error, because a share group then archived a record")
+	requireFinding(t, sharing(kgo.AckAccept), permanentError)
 }
 
 func TestParkingAfterAnHTTPError(t *testing.T) {

@@ -20,14 +20,27 @@ func (s *search) excuseParking(res *result) {
 	if res.Failure == nil || res.Ending != inject.Finished || i < 0 {
 		return
 	}
-	target := s.newTarget(res)
-	if target == "" {
+	action := s.parkingAction(res)
+	if action == "" {
 		return
 	}
 	kind := res.Fired[i].Kind.Selectable()
 	res.Failure, res.Unproven = nil, res.Fired
-	res.uncovered = fmt.Sprintf("%s, because the worker then wrote to %s, where it may have parked the record; "+
-		"to judge such a run, add %[1]s to %[3]s", kind, textfmt.Printable(target), s.setting("Scenario.Faults"))
+	res.uncovered = fmt.Sprintf("%s, because %s; to judge such a run, add %[1]s to %[3]s",
+		kind, action, s.setting("Scenario.Faults"))
+}
+
+// parkingAction says how a failed run may have parked a record, or returns "".
+func (s *search) parkingAction(res *result) string {
+	if target := s.newTarget(res); target != "" {
+		return "the worker then wrote to " + textfmt.Printable(target) + ", where it may have parked the record"
+	}
+	// A worker that correctly releases a record in each attempt uses up its deliveries.
+	isNew := func(records string) bool { return !slices.Contains(s.baseline.Archived, records) }
+	if slices.ContainsFunc(res.Baseline.Archived, isNew) {
+		return "a share group then archived a record"
+	}
+	return ""
 }
 
 // newTarget returns a topic or call with which a failed run has written, unlike the run without faults.

@@ -92,3 +92,15 @@ func (rec *recorder) firstBatches(c *fakekafka.Call, topic string) map[int32]int
 	}
 	return offsets
 }
+
+// shareGroups returns the share groups that the applications have joined.
+func (rec *recorder) shareGroups() (ids []string) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	for _, inc := range rec.incarnations {
+		if inc.share && !slices.Contains(ids, inc.group) {
+			ids = append(ids, inc.group)
+		}
+	}
+	return ids
+}

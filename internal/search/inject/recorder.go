@@ -135,7 +135,7 @@ func (rec *recorder) noteExclusive() {
 	rec.exclusive = true
 }
 
-// baseline summarizes the processes of the run, without Took and UsesRetention. The caller holds mu.
+// baseline summarizes the processes of the run, without Took, UsesRetention and Archived. The caller holds mu.
 func (rec *recorder) baseline() plan.Baseline {
 	b := plan.Baseline{
 		Members: map[plan.Membership]int{}, Groups: map[string]string{},

@@ -118,6 +118,6 @@ func (r *Run) result() Result {
 // observed returns what the run has shown so far. The caller holds mu.
 func (r *Run) observed() plan.Baseline {
 	b := r.rec.baseline()
-	b.Took, b.UsesRetention = r.took, r.usedRetention.Load()
+	b.Took, b.UsesRetention, b.Archived = r.took, r.usedRetention.Load(), r.archived
 	return b
 }

@@ -36,11 +36,12 @@ type Run struct {
 	// mu guards the fields below, and is shared with rec and faults: naming a step, taking its fault
 	// and recording it are one atomic action, and so is a snapshot of the result. Hooks never block
 	// while they hold it, because that would stop the time of a bubble. It is locked before that of t.
-	mu     sync.Mutex
-	behind bool          // see noteBehind
-	judged bool          // NoteTimeout has set behind
-	took   time.Duration // until Test returned
-	chart  []byte
+	mu       sync.Mutex
+	behind   bool          // see noteBehind
+	judged   bool          // NoteTimeout has set behind
+	took     time.Duration // until Test returned
+	chart    []byte
+	archived []string // see plan.Baseline.Archived
 }
 
 // newRun must be called in the run's bubble, if it has one.
@@ -67,6 +68,7 @@ func (r *Run) run() {
 			begin(r)
 		}
 		defer r.noteBehind()
+		defer r.noteArchived()
 		defer func() {
 			if !r.Bubble && t.Failed() {
 				go func() {
@@ -86,6 +88,17 @@ func (r *Run) run() {
 			r.Finish(r)
 		}
 	})
+}
+
+// noteArchived notes the records that the share groups of the applications have given up on.
+func (r *Run) noteArchived() {
+	var archived []string
+	for _, id := range r.rec.shareGroups() {
+		archived = append(archived, r.k.Group(id).ArchivedRecords()...)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.archived = archived
 }
 
 // saveChart saves the chart at its first call after a failure. A later one would lack the groups of

@@ -22,6 +22,8 @@ type Baseline struct {
 	Took       time.Duration // on the run's own clock
 	// UsesRetention is set if retention was due before the test returned; see metadata.RetentionGate.
 	UsesRetention bool
+	// Archived describes the records that the share groups had archived when the test ended.
+	Archived []string
 	// NeverJoins has, by process, the groups that waited in vain for its first incarnation, and that
 	// none of its incarnations has joined.
 	NeverJoins map[string][]string
