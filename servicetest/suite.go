@@ -159,7 +159,8 @@ func (s *suite) print(t *testing.T, sub subtest, o outcome) {
 		if mayBeDueToInput && p.Signature == "" { // no other subtest has such input
 			p.Signature = sub.name
 		}
-		if mayBeDueToInput && p.Cause == "" && sub.kafkaGoHint != "" && s.profile.requests.IsKafkaGo {
+		mayLackAdvice := p.Cause == "" || p.Kind == verdict.Stuck
+		if mayBeDueToInput && mayLackAdvice && sub.kafkaGoHint != "" && s.profile.requests.IsKafkaGo {
 			p.Facts = slices.Concat([]string{sub.kafkaGoHint}, p.Facts)
 		}
 		if hint := s.began.Unpaced(); hint != "" {

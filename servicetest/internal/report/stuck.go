@@ -122,10 +122,10 @@ func (e *Evidence) stoppedFetching(at verdict.Place) string {
 		return fmt.Sprintf("%s fetches %s from offset %d, which is past the input", instance(owner), partition, position.Offset)
 	case e.isRecent(position.At):
 		return ""
+	case isFetched && !fetchesOthers:
+		return fmt.Sprintf("%s has sent no fetch since %s; it may be blocked, or have stopped polling", instance(owner), e.timeOf(e.LastFetches[owner]))
 	case isFetched && e.InputAt(verdict.Place{Partition: at.Partition, Offset: position.Offset}) == nil:
 		return "" // the partition may be idle in a fetch session
-	case isFetched && !fetchesOthers:
-		return "" // a client also stops fetching while the service is blocked, and that is no cause
 	}
 	text := fmt.Sprintf("%s has stopped fetching %s%s; its last fetch of that partition was at %s, from offset %d",
 		instance(owner), partition, others, e.timeOf(position.At), position.Offset)

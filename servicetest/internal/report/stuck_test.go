@@ -45,7 +45,8 @@ func TestStoppedFetching(t *testing.T) {
 		{"never", unfetched, nil, now, `instance "b" has never fetched in-0, but still sends other fetches`},
 		{"a seek", unfetched, &Position{At: at(old), Offset: 112}, now, `instance "b" fetches in-0 from offset 112, which is past the input`},
 		{"it still asks", unfetched, &Position{At: at(now), Offset: 111}, now, ""},
-		{"the service is blocked", fetched, &Position{At: at(old), Offset: 103}, old, ""},
+		{"the service is blocked", fetched, &Position{At: at(old), Offset: 103}, old,
+			`instance "b" has sent no fetch since +1.500s; it may be blocked, or have stopped polling`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := deployment()
