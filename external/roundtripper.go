@@ -57,7 +57,8 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 	var resp *http.Response
 	out := req.WithContext(ctx)
 	call := describe(t.p, func() uint32 { return requestContent(out) })
-	call.HTTP = true
+	transport, isPlain := t.next.(*http.Transport)
+	call.HTTP, call.HidesTimeout = true, !isPlain || transport == nil || transport.ResponseHeaderTimeout > 0
 	_, err := step(ctx, t.p, name, call, func() (err error) {
 		sent = true
 		defer core.AwaitServer(t.p, name)()

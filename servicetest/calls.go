@@ -41,6 +41,7 @@ type callHold struct {
 	skipped        map[string]bool
 	name           string      // of the call; valid once held is closed
 	isAbandoned    func() bool // likewise; may be nil
+	showsTimeout   bool        // likewise; any timeout would abandon it
 	limit          time.Duration
 	release        func()
 	held, released chan struct{}
@@ -174,7 +175,8 @@ func (c *calls) note(instance, name string, call core.Call) *callHold {
 		h.skipped[name] = true
 		return nil
 	}
-	h.name, h.isAbandoned = name, call.IsAbandoned
+	// A driver or a database server can have a timeout of its own, and so can the function of a step.
+	h.name, h.isAbandoned, h.showsTimeout = name, call.IsAbandoned, call.HTTP && !call.HidesTimeout
 	close(h.held)
 	return h
 }

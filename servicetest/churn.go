@@ -121,12 +121,13 @@ func (c *churner) play(rounds ...plan.Round) bool {
 			c.timeouts.Long += r.Length
 		}
 		group, news := c.g.State(), c.watchWhileRunning("a")
-		mark := c.checker.Mark()
+		mark, began := c.checker.Mark(), c.k.Now()
 		c.playRound(r)
+		blockedUntil := c.k.Now().Add(c.k.Now().Sub(began)) // that includes such a backoff
 		c.awaitRetries(c.handledSoFar())
 		c.catchUp(mark)
 		if events, isDeployment := news(), r.Event == plan.Start || r.Event == plan.Stop; isDeployment {
-			c.checkExpiries(r, group, events)
+			c.checkExpiries(r, group, events, blockedUntil)
 		}
 		c.timeouts = timeouts
 		if c.isDrawn { // only those subtests look for leaks
@@ -228,7 +229,7 @@ func (b *testbed) awaitRetries(isHandled func() bool) {
 // catchUp sends input until the service handles and commits it as usual. That may take several attempts,
 // because a service need not retry a commit, and a circuit breaker may park input for a while.
 func (c *churner) catchUp(round verdict.Mark) {
-	const maxPause, usualBreaker = 10 * time.Second, 30 * time.Second
+	const maxPause = 10 * time.Second
 	mark := c.checker.Mark()
 	c.sendWave(0)
 	began := time.Now()
@@ -251,9 +252,6 @@ func (c *churner) catchUp(round verdict.Mark) {
 			c.input.SendToAll(c.profile.backlog())
 			c.awaitDone()
 			return
-		}
-		if isParked && waited > usualBreaker {
-			c.logRisk("the service still parked valid input %s after this event: %s", waited, c.observer.LatestNote())
 		}
 		if isDone {
 			c.linger(min(time.Second+waited, maxPause), never)

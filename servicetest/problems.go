@@ -68,6 +68,8 @@ func (b *testbed) check(findings []verdict.Finding) {
 			if !b.hasRisk(lateCommitRisk) {
 				b.logRisk(lateCommitRisk, b.evidence().Describe(f).Headline)
 			}
+		case f.Rule.MovesOffsetBack():
+			b.checkMovedBack(f)
 		case severity == failing && !b.hasNoted(f.Kind):
 			b.report(b.evidence().Describe(f), f.Input)
 		case f.Rule == verdict.UnknownOutput && b.ignored == nil:

@@ -1,6 +1,8 @@
 package servicetest
 
 import (
+	"fmt"
+	"path"
 	"slices"
 	"sync"
 	"time"
@@ -8,10 +10,10 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
+	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 
 // This file plays one round of a plan, up to the end of its condition.
@@ -106,18 +108,33 @@ func (b *testbed) playIncident(r plan.Round) {
 }
 
 // checkExpiries checks that instance a has answered the rebalances of a deployment in time. before is the
-// group at the start of the round. A service may wait for its failing work by design.
-func (c *churner) checkExpiries(r plan.Round, before fakekafka.GroupState, events []fakekafka.Event) {
+// group at the start of the round. A service may wait for its blocked work by design, until blockedUntil.
+func (c *churner) checkExpiries(r plan.Round, before fakekafka.GroupState, events []fakekafka.Event, blockedUntil time.Time) {
+	// Heartbeats may wait behind a slow commit.
+	blocksWork := r.Condition.IsFailure() || r.IsStall || r.Condition == plan.SlowCommits
 	for _, e := range events {
 		wasWorking := func(m fakekafka.MemberState) bool { return m.ID == e.Member && len(m.Owned) > 0 }
-		if e.Kind != groups.EventExpired || !slices.ContainsFunc(display.MembersNamed(before, "a"), wasWorking) {
-			continue
-		}
-		if r.Condition == plan.Healthy {
+		switch {
+		case e.Kind != groups.EventExpired || !slices.ContainsFunc(display.MembersNamed(before, "a"), wasWorking):
+		case r.Condition == plan.Healthy:
 			c.failExpired(e)
+		// A client that has lost its coordinator may join as a new member, and leave the old one to expire.
+		case r.Condition == plan.FailingCommits, blocksWork && !e.At.After(blockedUntil):
+			c.logRisk(`a member of instance "a" did not complete a rebalance during %s, and expired: %s`, r.Condition, e.Cause)
+		default:
+			c.reportOwn(&report.Problem{
+				Kind: verdict.Unstable, Signature: "missed rebalance", Instance: "a",
+				Headline: fmt.Sprintf(`a member of instance "a" has missed a rebalance because of %s, although it could work`, r.Condition),
+				Cause:    "it expired: " + e.Cause, Facts: []string{report.RejoinSooner},
+			})
 		}
-		c.logRisk(`a member of instance "a" did not complete a rebalance during %s, and expired: %s`, r.Condition, e.Cause)
 	}
+}
+
+// reportOwn reports a problem that only the checks of the rounds find.
+func (c *churner) reportOwn(p *report.Problem) {
+	adviseSkip(path.Base(c.t.Name()), p)
+	c.report(p, nil)
 }
 
 // streamSteadily requires commits while input arrives faster than the service's timers fire. It waits
@@ -139,47 +156,20 @@ func (c *churner) hangCall(d time.Duration) {
 		return
 	}
 	defer hold.release()
-	if !c.rest(d, hold.isOver) {
+	if c.rest(d, hold.isOver) {
+		return
+	}
+	results, commits := c.checker.Left(c.checker.Mark())
+	blocksInput := commits > 0 || (results > 0 && c.service.Stored == nil) // the steps have not read the store
+	if !hold.showsTimeout || !blocksInput {
 		c.logRisk("the call %.100q has no timeout that the test can see; instance \"a\" still waited for it after %s", hold.name, d)
+		return
 	}
-}
-
-// stayQuiet sends no input. Retries that have a limit should end before its last third.
-func (c *churner) stayQuiet(d time.Duration) {
-	hasEnded := func() bool { return c.exitedInstance() != "" || c.floodedTopic() != "" }
-	c.rest(d*2/3, hasEnded)
-	before := c.observer.OtherInput()
-	c.rest(d/3, hasEnded)
-	after := c.observer.OtherInput()
-	for _, topic := range sorted.Keys(after) {
-		if after[topic] > before[topic] {
-			c.logRisk(circling+"it still got new records %s after the last input", topic, (d * 2 / 3).Round(time.Second))
-		}
-	}
-}
-
-const circling = "records may keep circling in topic %s, which the group reads; "
-
-// floodedTopic returns another topic of the group that has far more records than retries explain, or "".
-func (b *testbed) floodedTopic() string {
-	const spare, perInput = 20_000, 10
-	counts := b.observer.OtherInput()
-	for _, topic := range sorted.Keys(counts) {
-		if counts[topic] > spare+perInput*int64(b.checker.Mark()) {
-			return topic
-		}
-	}
-	return ""
-}
-
-// endsInFlood reports whether records circle so fast that more rounds would exhaust the memory.
-func (c *churner) endsInFlood() bool {
-	topic := c.floodedTopic()
-	if topic != "" {
-		c.logRisk(circling+"it has %d records for %d inputs, so the test cannot check the rounds after round %d",
-			topic, c.observer.OtherInput()[topic], c.checker.Mark(), len(c.played))
-	}
-	return topic != ""
+	c.reportOwn(&report.Problem{
+		Kind: verdict.Risk, Signature: "timeout", Instance: "a",
+		Headline: fmt.Sprintf(`the call %.100q has no timeout; it has blocked the input of instance "a" for %s`, hold.name, d),
+		Facts:    []string{"give the request a deadline, or set the Timeout of its client, also in the test"},
+	})
 }
 
 // addPartitions also extends the topics that have as many partitions as the input, because the service
@@ -195,6 +185,9 @@ func (c *churner) addPartitions(limit time.Duration) {
 	}
 	isRead := func() bool { return c.observer.Fetches(int32(first)) && c.observer.Fetches(int32(first+1)) }
 	c.rest(limit, func() bool { return isRead() || c.floodedTopic() != "" })
+	if !isRead() && !c.endsInFlood() {
+		c.restartForNewPartitions(limit, isRead)
+	}
 	if isRead() {
 		c.sendWave(heartbeatTime)
 		c.input.UseNewPartitions()
@@ -202,8 +195,26 @@ func (c *churner) addPartitions(limit time.Duration) {
 		if in := c.k.Topic(c.service.In); in.EndOffset(int32(first))+in.EndOffset(int32(first+1)) == 0 {
 			c.t.Log("servicetest: cannot check input in the new partitions, because Service.Input has no new key for them")
 		}
-	} else if !c.endsInFlood() {
-		remedy := report.RemedyForNewPartitions(c.profile.requests.Library)
-		c.logRisk("the service has not read the new partitions of %s within %s; %s", c.service.In, limit, remedy)
 	}
+}
+
+// restartForNewPartitions tells a client that refreshes its metadata rarely or never from a service that
+// ignores the new partitions even after a deployment.
+func (c *churner) restartForNewPartitions(waited time.Duration, isRead func() bool) {
+	// Without a member, the partitions may be one of the service's settings.
+	if c.profile.joins && slices.Contains(c.choices().Events, plan.Stop) {
+		c.end("a")
+		c.restart("a")
+		c.sendWave(heartbeatTime)
+		if !c.linger(c.timeouts.Long, isRead) {
+			c.reportOwn(&report.Problem{
+				Kind: verdict.Risk, Signature: "new partitions", Instance: "a",
+				Headline: fmt.Sprintf("the service does not read the new partitions of %s, even after a restart", c.service.In),
+				Facts:    []string{"assume no number of partitions; assign each one in the topic's metadata, and read each one that is assigned"},
+			})
+			return
+		}
+	}
+	remedy := report.RemedyForNewPartitions(c.profile.requests.Library)
+	c.logRisk("the service has not read the new partitions of %s within %s; %s", c.service.In, waited, remedy)
 }

@@ -97,6 +97,7 @@ type Service struct {
 	// Skip names subtests, or parts of them, to leave out, so that the test's code shows each accepted
 	// risk. If it names RollingRestart, an instance may also fail at the stop that ends another subtest.
 	// BusyJoin, Idle, Churn and LongChurn omit the disturbances of the subtests that it names.
+	// If it names CleanStop, a commit may move an offset back in any subtest.
 	Skip []string
 }
 

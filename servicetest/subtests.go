@@ -249,15 +249,16 @@ func (s *suite) holdsCalls(sub subtest) bool {
 	return sub.withCall != nil && s.service.runs(heldCallsName) && s.profile.calls != 0
 }
 
-// adviseSkip names the entry of Service.Skip that accepts the problems of a subtest or a part.
+// adviseSkip names the entry of Service.Skip that accepts the problems of a subtest or a part. A
+// problem keeps its first advice, which is the most specific.
 func adviseSkip(name string, problems ...*report.Problem) {
 	advice := fmt.Sprintf("to accept this, add %q to Service.Skip", name)
 	if slices.Contains([]string{moreFaultsName, longBrokenWritesName, heldCallsName}, name) {
 		advice = fmt.Sprintf("if the service parks records where the test cannot see them, add %q to Service.Skip", name)
 	}
 	for _, p := range problems {
-		if p.Kind != verdict.OutOfTime && p.Kind != verdict.Misuse {
-			p.Facts = append(p.Facts, advice)
+		if p.Kind != verdict.OutOfTime && p.Kind != verdict.Misuse && !p.NamesSkip {
+			p.Facts, p.NamesSkip = append(p.Facts, advice), true
 		}
 	}
 }

@@ -241,6 +241,7 @@ func (b *testbed) finish() {
 	if b.rules.ignoresCommits {
 		b.awaitResults()
 	} else {
+		b.provokeStaleCommits()
 		b.awaitDone()
 	}
 	if slices.Contains(b.service.Skip, rollingRestartName) { // the user accepts a failing stop
@@ -256,9 +257,9 @@ func (b *testbed) finish() {
 	if !b.rules.ignoresRemovals && !b.rules.allowsExpiry {
 		b.check(b.checker.Close())
 	}
+	b.checkRetryAcks()
 	if len(b.noted) > 0 {
 		return
 	}
-	b.logFinalRisks()
 	b.t.Logf("servicetest: %s", b.summary())
 }

@@ -43,7 +43,9 @@ func (b *testbed) step() {
 
 // observe checks what has happened, with the effects of some inputs. See traffic.Observer.Read.
 func (b *testbed) observe(inputs []*verdict.Input, blocks []bool) {
-	b.check(b.checker.Observe(b.observer.Read(inputs, blocks)))
+	seen := b.observer.Read(inputs, blocks)
+	seen.WasInterrupted = seen.WasInterrupted || b.hasFaultAtCommit()
+	b.check(b.checker.Observe(seen))
 }
 
 // unhandled counts the results that are missing.
@@ -176,7 +178,7 @@ func (b *testbed) awaitFetch() {
 // awaitResults waits until the input that was sent so far has its results.
 func (b *testbed) awaitResults() { b.await(b.handledSoFar()) }
 
-// awaitDone also waits for its commits. If a former owner has undone one, the service gets more input,
+// awaitDone also waits for its commits. If a later commit has undone one, the service gets more input,
 // whose commit must restore the offset.
 func (b *testbed) awaitDone() {
 	const attempts = 3 // several late commits can follow each other

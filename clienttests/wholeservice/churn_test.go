@@ -3,6 +3,7 @@
 package wholeservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -29,12 +30,14 @@ type worker struct {
 	perKey      bool // each key has a goroutine
 	calls       bool
 	callTimeout time.Duration
-	breaker     time.Duration // it parks all input for this time after a failed call
-	retries     int           // of input 5, in the topic "retry"
-	backoff     time.Duration // of those
-	repeatsIf   func() bool   // as two relays of an outbox do; may be nil
+	transport   http.RoundTripper // of the calls; may be nil
+	breaker     time.Duration     // it parks all input for this time after a failed call
+	retries     int               // of input 5, in the topic "retry"
+	backoff     time.Duration     // of those
+	repeatsIf   func() bool       // as two relays of an outbox do; may be nil
 
 	// The bugs.
+	ignoresNewPartitions            bool
 	staysPaused                     bool // a revoked partition
 	panicsAtReturn, repeatsAtReturn bool // of a partition
 	commitsWhenIdle                 bool
@@ -44,6 +47,9 @@ type worker struct {
 
 // onlyDeployments leaves the rounds in which instance b starts or stops.
 var onlyDeployments = []string{"Zombie", "BrokerRestart", "BrokenWrites", "Faults"}
+
+// onlyCalls leaves the rounds with failing calls, and the call that hangs.
+var onlyCalls = []string{"ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites", "Trickle"}
 
 func (w worker) skipping(subtests ...string) func(*testing.T, *servicetest.Service) {
 	return func(_ *testing.T, s *servicetest.Service) {
@@ -71,6 +77,9 @@ func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
 		return err
 	}
 	defer cl.Close()
+	if w.ignoresNewPartitions {
+		cl.PauseFetchPartitions(map[string][]int32{"in": {4, 5}})
+	}
 	patience := 10 * time.Minute
 	if w.commitsWhenIdle {
 		patience = time.Second
@@ -110,12 +119,23 @@ func (w worker) run(ctx context.Context, p *fakekafka.Process) error {
 }
 
 func (w worker) call(p *fakekafka.Process) error {
-	client := http.Client{Transport: external.RoundTripper(p, "api", respondsOK{}), Timeout: w.callTimeout}
+	client := http.Client{Transport: external.RoundTripper(p, "api", cmp.Or[http.RoundTripper](w.transport, respondsOK{})), Timeout: w.callTimeout}
 	resp, err := client.Get("http://api.invalid/")
 	if err != nil {
 		return err
 	}
-	return resp.Body.Close()
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
+}
+
+// plainTransport needs no server.
+func plainTransport(timeout time.Duration) *http.Transport {
+	transport := &http.Transport{ResponseHeaderTimeout: timeout}
+	transport.RegisterProtocol("http", respondsOK{})
+	return transport
 }
 
 func (w worker) results(records []*kgo.Record, parks bool) (results []*kgo.Record) {
@@ -179,7 +199,7 @@ const (
 // churnRuns need virtual time.
 var churnRuns = []run{
 	{name: "a timeout, a circuit breaker and limited retries", only: "Churn", not: `risk:`,
-		change: worker{calls: true, callTimeout: 10 * time.Second, breaker: 20 * time.Second, retries: 3}.skipping()},
+		change: worker{calls: true, transport: plainTransport(0), callTimeout: 10 * time.Second, breaker: time.Minute, retries: 3}.skipping()},
 	{name: "long churn, with TLS, brokers and a data directory", only: long, relay: relay{hasInvalid: true, adapter: true},
 		change: func(t *testing.T, s *servicetest.Service) {
 			churnWithTLS(t, s)
@@ -194,9 +214,19 @@ var churnRuns = []run{
 	{name: "risks that take minutes", only: long,
 		change: worker{calls: true, options: []kgo.Opt{kgo.MetadataMaxAge(time.Hour)}}.skipping("ScaleOut", "Zombie", "BrokerRestart", "BrokenWrites"),
 		want:   []string{`risk: the call "api GET /" has no timeout`, `risk: .* not read the new partitions of in .*MetadataMaxAge .* in franz-go`}},
-	{name: "circles", only: short, change: worker{retries: forever, backoff: time.Second / 5}.skipping(), want: []string{`risk: .*circling in topic retry`}},
-	{name: "circles without a backoff", only: long, change: worker{retries: forever}.skipping(), want: []string{`risk: .*circling in topic retry.*cannot check`}},
+	{name: "a timeout in the transport", only: long, want: []string{`risk: the call "api GET /" has no timeout that the test can see`},
+		change: worker{calls: true, transport: plainTransport(time.Second)}.skipping(onlyCalls...)},
+	{name: "retries for ten minutes", only: short, not: `circling`, change: worker{retries: 3000, backoff: time.Second / 5}.skipping(onlyDeployments...)},
+	{name: "circles, if Skip names Trickle", only: short, want: []string{`risk: .*circling in topic retry`},
+		change: worker{retries: forever, backoff: time.Second / 5}.skipping(append(onlyDeployments, "Trickle")...)},
 
+	{name: "circles", only: short, fails: true, change: worker{retries: forever, backoff: 2 * time.Second}.skipping(onlyDeployments...),
+		want: []string{`input 5 keeps circling in topic retry.*\n.*cause: .* 1h5m`, `limit the number of attempts`, `add "Churn" to Service.Skip`}},
+	{name: "circles without a backoff", only: long, fails: true, change: worker{retries: forever}.skipping(), want: []string{`input 5 keeps circling in topic retry`}},
+	{name: "a call without a timeout", only: long, fails: true, change: worker{calls: true, transport: plainTransport(0)}.skipping(onlyCalls...),
+		want: []string{`the call "api GET /" has no timeout; it has blocked`, `give the request a deadline`, `add "LongChurn" to Service.Skip`}},
+	{name: "ignores new partitions", only: long, fails: true, want: []string{`does not read the new partitions of in, even after a restart`},
+		change: worker{ignoresNewPartitions: true}.skipping(append(onlyDeployments, "ScaleOut", "Trickle")...)},
 	{name: "stays paused", only: short, fails: true, change: worker{staysPaused: true}.skipping(),
 		want: []string{anInput + `has no output`, `event: in round 2 of seed 1, `, `earlier rounds:\s+1 start with slow writes\n`}},
 	{name: "panics at a return, with a seed", only: short, fails: true, panics: true, want: []string{`the partition is closed`, `round 2 of seed 7`},
@@ -236,10 +266,15 @@ var churnRuns = []run{
 		}
 		t.Cleanup(func() { assert.Less(t, starts.Load(), int32(100), "a start every second would make 300") })
 	}},
+	{name: "blocks a rebalance while its calls fail", only: long, want: []string{`risk: .*did not complete a rebalance during failing calls`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			blocker{batch: 10, backoff: time.Second}.replace(t, s)
+			s.Churn, s.Skip = true, []string{"Zombie", "BrokerRestart", "BrokenWrites", "Trickle", "HeldCalls"}
+		}},
 	{name: "keeps repeating", only: short, fails: true, change: worker{repeatsAtReturn: true}.skipping(), want: []string{`duplicate output, although nothing was disturbed for 1m`}},
 	{name: "keeps parking", only: short, fails: true, change: worker{calls: true, breaker: time.Hour}.skipping(),
-		want: []string{`risk: .*still parked valid input`, `it was parked, although`, `event: .*failing calls`}},
-	{name: "blocks a rebalance", only: long, fails: true, want: []string{`risk: .*did not complete a rebalance`, `expired without any fault`},
+		want: []string{`it was parked, although`, `event: .*failing calls`}},
+	{name: "blocks a rebalance", only: long, fails: true, want: []string{missesRebalance + `slow writes`},
 		change: worker{options: []kgo.Opt{kgo.RebalanceTimeout(10 * time.Second), kgo.Balancers(kgo.RangeBalancer())},
 			onRevoke: func(ctx context.Context, p *fakekafka.Process, count int32) {
 				if p.Name() == "a" && count%3 == 1 {

@@ -19,13 +19,19 @@ import (
 // reportRuns check what a report says about late commits, retry topics and slow stops.
 var reportRuns = []run{
 	{name: "a late commit", only: "ScaleOut|Zombie|BrokerRestart", change: withFunction(commitsLate),
-		want: []string{`1 risk:\n.*ScaleOut.*: a former owner has committed after a rebalance.*instance "a" moved it back to 1 `}},
+		want: []string{`1 risk:\n.*ScaleOut.*: a late commit has followed a rebalance.*instance "a" moved it back to 1 `}},
 	{name: "a loss in a retry topic", only: "Backlog", fails: true, change: retrier{dropsRetries: true}.replace,
 		want: []string{`input 50 .* has no output`, `it had reached retry-0, offset 0, .* committed past that record too`, `; 1 without a result \(50\)`}},
 	{name: "a loss before a retry topic", only: "Backlog", fails: true, change: retrier{dropsInput: true}.replace,
 		want: []string{`input 50 .* has no output`, `no record names or contains it .*: retry\n`}},
-	{name: "a retry topic with weak acks", only: "Backlog|Acks", want: []string{`risk: the service writes with acks=1 to retry`},
-		change: retrier{options: []kgo.Opt{kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite()}}.replace},
+	{name: "a retry topic with weak acks", only: "Backlog|Acks", fails: true, change: retrier{options: weakAcks}.replace,
+		want: []string{`writes input to its retry topic retry with acks=1.*; use acks=all`, `add "Acks" to Service.Skip`}},
+	{name: "a retry topic with weak acks, if Skip names Acks", only: "Backlog", not: `acks=1`, change: func(t *testing.T, s *servicetest.Service) {
+		retrier{options: weakAcks}.replace(t, s)
+		s.Skip = []string{"Acks"}
+	}},
+	{name: "pings with weak acks", only: "Backlog", change: retrier{options: weakAcks, onlyPings: true}.replace,
+		want: []string{`risk: the service writes with acks=1 to retry`}},
 	{name: "a retry topic with acks=all", only: "Backlog|Acks", change: retrier{}.replace, not: `acks`},
 	{name: "a slow Close", only: "LongOutage", fails: true, want: []string{`has not returned within 30s.*\n.*cause: franz-go's Close .* kgo.WithContext`},
 		change: func(t *testing.T, s *servicetest.Service) {
@@ -38,6 +44,8 @@ var reportRuns = []run{
 			withFunction(closesAfterGracePeriod)(t, s)
 		}},
 }
+
+var weakAcks = []kgo.Opt{kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite()}
 
 func withFunction(run func(context.Context, *fakekafka.Process) error) func(*testing.T, *servicetest.Service) {
 	return func(_ *testing.T, s *servicetest.Service) {
@@ -122,6 +130,7 @@ func relayWithLongRetries(ctx, client context.Context, p *fakekafka.Process) err
 // A retrier moves input 50 to the topic "retry", which its group reads too. Its zero value is correct.
 type retrier struct {
 	options                  []kgo.Opt // of the client that writes there
+	onlyPings                bool      // it writes a record of its own there instead
 	dropsInput, dropsRetries bool
 }
 
@@ -142,12 +151,15 @@ func (r retrier) run(ctx context.Context, p *fakekafka.Process) error {
 		return err
 	}
 	defer retries.Close()
+	if r.onlyPings {
+		retries.Produce(ctx, &kgo.Record{Topic: "retry", Value: []byte("ping")}, nil)
+	}
 	for ctx.Err() == nil {
 		records := cl.PollFetches(ctx).Records()
 		for _, record := range records {
 			writer, output := cl, outputOf(record)
-			isFailing := record.Topic == "in" && string(record.Value) == "50"
-			if (isFailing && r.dropsInput) || (record.Topic == "retry" && r.dropsRetries) {
+			isFailing := record.Topic == "in" && string(record.Value) == "50" && !r.onlyPings
+			if (isFailing && r.dropsInput) || (record.Topic == "retry" && (r.dropsRetries || r.onlyPings)) {
 				continue
 			}
 			if isFailing {

@@ -10,6 +10,8 @@ type Call struct {
 	Content uint32 // a hash of at most [ContentBits] bits, or 0 if the content is unknown
 	Lane    uint64 // the goroutine or connection; the calls of one lane have a fixed order
 	HTTP    bool   // the caller turns [ErrUnavailable] into a response
+	// HidesTimeout means that an HTTP call has yet to reach a transport that may have its own timeout.
+	HidesTimeout bool
 	// Withheld, if not nil, is set before a fault holds or fails the call ahead of its effect.
 	Withheld *atomic.Bool
 	// IsAbandoned, if not nil, reports whether the context or the connection of the call has ended.

@@ -16,6 +16,18 @@ func (c *Cluster) FailOnePartition(topic string, choose func([]int32) int32, cod
 	})
 }
 
+// WatchConnections calls fn with the ID of the connection of each request of an API for a group, before
+// the broker handles it. The public rules do not show connections.
+func (c *Cluster) WatchConnections(key wire.Key, group string, fn func(connection uint64)) {
+	c.Embedded().Faults.AddRule(&fault.Rule{
+		Key: key, Group: group, Partition: -1, Optional: true, Internal: true, Name: "a watch of connections",
+		When: func(call *fault.Call) bool {
+			fn(call.Session.ID)
+			return false // the rule never acts
+		},
+	})
+}
+
 // RuleHandle is embedded in *fakekafka.FaultRule.
 type RuleHandle struct{ rule *fault.Rule }
 

@@ -89,11 +89,22 @@ func (e *Evidence) undoing(at verdict.Place) (*commit, string) {
 	return e.moveBack(func(from, to commit) bool { return from.isPast(at) && !to.isPast(at) })
 }
 
-// CommitOutOfOrder describes a commit with which an instance has undone one of its own, or returns "".
-// It omits the commit of an input that was delivered again, as after a rebalance.
-func (e *Evidence) CommitOutOfOrder() string {
-	_, text := e.moveBack(func(from, to commit) bool {
-		return from.by == to.by && !e.isRedelivered(verdict.Place{Partition: to.Partition, Offset: to.Offset - 1})
-	})
-	return text
+// describeMovedBack describes a commit that makes a restart repeat input.
+func (e *Evidence) describeMovedBack(p *Problem, f verdict.Finding) {
+	partition, remedy := fmt.Sprintf("%s-%d", e.Contract.In, f.Commit.Partition), commitInOrder
+	p.Signature = "moved back"
+	p.guilty, p.Cause = e.undoing(f.Commit)
+	switch f.Rule {
+	case verdict.UndoneCommit:
+		p.Instance = f.Client
+		p.Headline = fmt.Sprintf("%s has undone its own commit of %s, so a restart would repeat finished input", instance(f.Client), partition)
+	case verdict.StaleCommits:
+		p.Instance, p.Signature, remedy = f.Client, "stale commits", commitOnlyOwned
+		p.Headline = fmt.Sprintf("%s keeps committing old offsets of %s after it has lost that partition, so a restart would repeat finished input",
+			instance(f.Client), partition)
+	default:
+		p.Headline = fmt.Sprintf("the committed offset of %s has moved back from %d to %d, although nothing was disturbed",
+			partition, f.Bound, f.Commit.Offset)
+	}
+	p.Facts = []string{remedy}
 }

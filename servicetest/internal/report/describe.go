@@ -61,9 +61,8 @@ func (e *Evidence) Describe(f verdict.Finding) *Problem {
 		p.guilty = e.commitPast(verdict.Place{Partition: f.Commit.Partition, Offset: f.Bound})
 		say("%s committed offset %d of %s-%d, which ends at %d, so a restart would not continue at the next input",
 			instance(p.guilty.instance()), f.Commit.Offset, in, f.Commit.Partition, f.Bound)
-	case verdict.CommitMovedBack:
-		say("the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed", in, f.Commit.Partition, f.Bound, f.Commit.Offset)
-		p.guilty, p.Cause = e.undoing(f.Commit)
+	case verdict.CommitMovedBack, verdict.UndoneCommit, verdict.StaleCommits:
+		e.describeMovedBack(p, f)
 	case verdict.LateCommit:
 		p.guilty, p.Headline = e.undoing(f.Commit)
 	case verdict.SameMatchers:

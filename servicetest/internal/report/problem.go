@@ -19,6 +19,7 @@ type Problem struct {
 	Signature string
 	// LacksResults means that the service has stopped working, with or without a commit.
 	LacksResults bool
+	NamesSkip    bool // its facts say which entry of Service.Skip accepts it
 	Symptom      symptom.Symptom
 
 	Headline string

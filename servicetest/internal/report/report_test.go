@@ -218,14 +218,13 @@ func TestEventOfAnExtraEffect(t *testing.T) {
 
 func TestCommitThatMovesBack(t *testing.T) {
 	e := deployment()
-	require.Empty(t, e.CommitOutOfOrder())
 	e.commit(6000, "a", 0, 100)
 	const want = `instance "a" committed offset 103 of in-0 at +1.120s, and instance "a" moved it back to 100 at +6.000s`
-	require.Equal(t, want, e.CommitOutOfOrder())
+	for _, rule := range []verdict.Rule{verdict.UndoneCommit, verdict.StaleCommits} {
+		require.Equal(t, want, e.Describe(verdict.Finding{Kind: verdict.BadCommit, Rule: rule, Commit: verdict.Place{Offset: 100}}).Cause)
+	}
 	require.Equal(t, want, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(102)}).Cause)
 	require.Empty(t, e.Describe(verdict.Finding{Kind: verdict.Uncommitted, Rule: verdict.NoCommit, Input: input(103)}).Cause)
-	e.Fetches = []Fetch{{at(1000), "a", 0, 99, 102}, {at(5900), "a", 0, 99, 99}}
-	require.Empty(t, e.CommitOutOfOrder())
 }
 
 func TestLaterProblemHasItsStateAndLog(t *testing.T) {

@@ -24,13 +24,15 @@ type Observer struct {
 	cursors map[string]match.Cursor // by topic
 	news    func() []model.Event
 
+	interruptions *interruptions
+
 	hadRetries bool
 }
 
 // NewObserver returns the observer of a cluster on which no instance has started.
 func NewObserver(t testing.TB, k *fakekafka.Cluster, group string, c verdict.Contract, source Source) *Observer {
 	o := &Observer{Requests: watch(k, group, c), t: t, store: newStore(source), cursors: map[string]match.Cursor{}}
-	o.news = WatchGroup(k, group)
+	o.news, o.interruptions = WatchGroup(k, group), watchInterruptions(k, group)
 	for _, topic := range append([]string{c.In, c.Out}, c.DeadLetters...) {
 		o.cursors[topic] = match.Cursor{}
 		if len(o.readNew(topic)) > 0 {
@@ -64,6 +66,7 @@ func (o *Observer) Read(inputs []*verdict.Input, blocks []bool) (seen verdict.Ob
 	seen.Stored = o.store.read(inputs, blocks, len(o.notes)-1)
 	seen.HasRetries = o.hasRetries()
 	seen.Events = o.news()
+	seen.WasInterrupted = o.interruptions.take()
 	seen.Group = o.k.Group(o.group).State()
 	in := o.k.Topic(o.contract.In)
 	for p := range int32(in.Partitions()) {

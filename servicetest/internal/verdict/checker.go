@@ -148,7 +148,7 @@ func (in *input) isRepeated() bool {
 // come.
 func (c *Checker) Observe(o Observation) []Finding {
 	c.observeGroup(o.Group, o.Ends)
-	c.observeEvents(o.Events, o.Ends)
+	c.observeEvents(o)
 	for _, r := range o.Outputs {
 		c.addOutput(r)
 	}

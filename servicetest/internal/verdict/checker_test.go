@@ -29,6 +29,8 @@ import (
 //	commit OFFSET
 //	assign MEMBER           the member gets the partition
 //	commits MEMBER=OFFSET... they follow each other between two observations
+//	transacts MEMBER=OFFSET... likewise, in transactions
+//	interrupt               a client has reconnected to the coordinator
 //	retry                   a retry topic has records
 //	want-undone, want-due   with yes or no
 //	want-early N...         the input that is committed without its result, if any; outputs-only
@@ -65,7 +67,8 @@ var ruleNames = map[Rule]string{
 	UnwantedEffect: "UnwantedEffect", HandledAborted: "HandledAborted", DuplicateOutput: "DuplicateOutput",
 	DuplicateEffect: "DuplicateEffect", DuplicateLetter: "DuplicateLetter", OutOfOrder: "OutOfOrder", SplitKey: "SplitKey",
 	CommitBeyondEnd: "CommitBeyondEnd", CommitMovedBack: "CommitMovedBack", SameMatchers: "SameMatchers",
-	LateCommit: "LateCommit", NoLetterMatches: "NoLetterMatches", SameLetterMatchers: "SameLetterMatchers",
+	LateCommit: "LateCommit", UndoneCommit: "UndoneCommit", StaleCommits: "StaleCommits",
+	NoLetterMatches: "NoLetterMatches", SameLetterMatchers: "SameLetterMatchers",
 }
 
 type player struct {
@@ -155,8 +158,10 @@ func (p *player) play(line string) {
 		p.observe(Observation{})
 	case "assign":
 		p.observe(Observation{Events: []model.Event{{Kind: model.EventAssigned, Member: args[0], Partitions: partitionOfInput}}})
-	case "commits":
-		p.commits(args)
+	case "commits", "transacts":
+		p.commits(args, verb == "transacts")
+	case "interrupt":
+		p.observe(Observation{WasInterrupted: true})
 	case "retry":
 		p.observe(Observation{HasRetries: true})
 	case "want-due":
@@ -196,12 +201,16 @@ func (p *player) play(line string) {
 
 var partitionOfInput = map[string][]int32{"in": {0}}
 
-func (p *player) commits(args []string) {
+func (p *player) commits(args []string, inTransactions bool) {
 	var events []model.Event
 	for _, arg := range args {
 		member, text, _ := strings.Cut(arg, "=")
 		offset, err := strconv.ParseInt(text, 10, 64)
 		require.NoError(p.t, err)
+		if inTransactions {
+			events = append(events, model.Event{Kind: model.EventOffsetsPending, Member: member, Offset: offset, Partitions: partitionOfInput})
+			member = ""
+		}
 		events = append(events, model.Event{Kind: model.EventCommitted, Member: member, Offset: offset, Partitions: partitionOfInput})
 		p.group.Offsets = []model.CommittedOffset{{Topic: "in", Offset: offset}}
 	}

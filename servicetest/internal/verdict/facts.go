@@ -61,6 +61,9 @@ type Observation struct {
 	Events           []model.Event // of the group
 	Ends             []int64       // of the partitions of the input
 	HasRetries       bool          // another topic that the service reads has records
+	// WasInterrupted means that a client has reconnected to the coordinator, or may retry a commit. It must be
+	// read after Events, and before Ends.
+	WasInterrupted bool
 }
 
 // Stored is the number of effects that the store has for an input.

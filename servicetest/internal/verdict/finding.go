@@ -58,6 +58,8 @@ const (
 	CommitBeyondEnd             // Commit, Bound
 	CommitMovedBack             // Commit, Bound
 	LateCommit                  // Commit, Bound; it is only a risk
+	UndoneCommit                // Commit, Bound, Client
+	StaleCommits                // Commit, Bound, Client
 	SameMatchers                // Input, Other, Wanted; Record, if one matches both
 	InvalidMatcher              // Input, Err
 
@@ -65,6 +67,11 @@ const (
 	SameLetterMatchers   // like SameMatchers
 	InvalidLetterMatcher // like InvalidMatcher
 )
+
+// MovesOffsetBack reports whether the rule forbids a commit that makes a restart repeat input.
+func (r Rule) MovesOffsetBack() bool {
+	return r == CommitMovedBack || r == UndoneCommit || r == StaleCommits
+}
 
 // A Finding is one way in which a service has broken its contract.
 type Finding struct {
@@ -79,7 +86,8 @@ type Finding struct {
 	Record, Earlier *match.Record // outputs
 
 	Commit Place
-	Bound  int64 // the end of the partition, or the highest offset that was committed
+	Bound  int64  // the end of the partition, or the highest offset that was committed
+	Client string // that has sent the commit
 
 	Unfinished Unfinished
 	Err        error
