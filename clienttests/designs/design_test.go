@@ -22,10 +22,12 @@ type design struct {
 	Linger         time.Duration // how long a batch waits for more records
 	ExitsAtError   bool          // otherwise it retries
 	WritesBatches  bool          // each worker writes its share of a batch in one call
+	UsesHTTP       bool          // the store is behind an HTTP API
+	TracksOffsets  bool          // it has its own timer for commits; only with franz-go
 
 	RelayStart, RelayPause, Lease time.Duration // of the outbox
 
-	Loss loss
+	Loss loss // or another bug
 }
 
 const franzGo, ibmSarama, kafkaGo = "franz-go", "sarama", "kafka-go"
@@ -57,6 +59,15 @@ const (
 	dropsAtRevoke loss = "drops work at a revocation"
 	checksFirst   loss = "checks only the first result of each write"
 	checksLast    loss = "checks only the last result of each write"
+
+	// These follow public reports. See reportedBugs.
+	marksFirst       loss = "marks records for the commit timer before it handles them"
+	pollsBacklog     loss = "blocks a rebalance until it has finished its whole backlog"
+	givesUpAtRevoke  loss = "skips a failing record when its partition is revoked"
+	retriesOldCommit loss = "retries a failed commit after a later one"
+	flushesOldCommit loss = "repeats a failed commit at a stop"
+	keepsRevoked     loss = "keeps committing the offsets of revoked partitions"
+	needsJSONError   loss = "skips a record if the body of an HTTP error is not JSON"
 )
 
 func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }

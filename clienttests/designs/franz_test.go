@@ -5,10 +5,12 @@ package designs
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -94,13 +96,18 @@ func consumeWithFranz(inst instance, id string) error {
 			}
 		}))
 	}
+	offsets := &tracker{instance: inst, latest: map[int32]*kgo.Record{}}
+	if inst.TracksOffsets {
+		opts = append(opts, kgo.OnPartitionsRevoked(offsets.revoke), kgo.OnPartitionsLost(offsets.forget))
+	}
 	cl, err := kgo.NewClient(opts...)
 	if err != nil {
 		return err
 	}
 	defer inst.closer(cl)()
+	defer offsets.start(cl)()
 	inst.writeBatch = batchWriterOf(cl)
-	h := handler{inst, func(batch []message) error { return inst.commitWithFranz(cl, batch) }}
+	h := handler{inst, func(batch []message) error { return inst.commitWithFranz(cl, offsets, batch) }}
 	for inst.stop.Err() == nil {
 		batch := messagesOf(cl.PollRecords(inst.stop, inst.Batch))
 		ctx, cancel := context.WithCancel(inst.stop)
@@ -115,17 +122,25 @@ func consumeWithFranz(inst instance, id string) error {
 	return nil
 }
 
-func (inst instance) commitWithFranz(cl *kgo.Client, batch []message) error {
+func (inst instance) commitWithFranz(cl *kgo.Client, offsets *tracker, batch []message) error {
 	var records []*kgo.Record
 	for _, m := range batch {
 		records = append(records, m.original.(*kgo.Record))
+	}
+	if inst.TracksOffsets {
+		offsets.mark(records)
+		return nil
 	}
 	if inst.Commit == onTimer {
 		cl.MarkCommitRecords(records...)
 		return nil
 	}
 	// Without BlockRebalanceOnPoll, any rebalance can fail a commit. The next one covers it.
-	if err := cl.CommitRecords(inst.grace, records...); inst.Commit == blocking && inst.ExitsAtError {
+	err := cl.CommitRecords(inst.grace, records...)
+	if errors.As(err, new(*kerr.Error)) {
+		offsets.noteFailure(cl, records)
+	}
+	if inst.Commit == blocking && inst.ExitsAtError {
 		return err
 	}
 	return nil

@@ -26,7 +26,7 @@ func (h handler) finish(ctx context.Context, batch []message) error {
 	}
 	early := 0 // the number of records at the end whose commit comes too early
 	switch h.Loss {
-	case commitsFirst:
+	case commitsFirst, marksFirst:
 		early = len(batch)
 	case commitsBuffer:
 		early = len(batch) / 3
@@ -109,7 +109,7 @@ func (h handler) handleShare(ctx context.Context, share []message) error {
 
 // persist calls attempt until it succeeds, unless the design exits at an error.
 func (inst instance) persist(ctx context.Context, attempt func() error) error {
-	for {
+	for isRetry := false; ; isRetry = true {
 		err := attempt()
 		isIgnored := inst.Loss == ignoresError && ctx.Err() == nil
 		if err == nil || isIgnored {
@@ -117,6 +117,9 @@ func (inst instance) persist(ctx context.Context, attempt func() error) error {
 		}
 		// A failed write can spoil a transaction, so the consumer repeats all of it.
 		if inst.ExitsAtError || inst.Result == inTransaction || !pause(ctx, 200*time.Millisecond) {
+			if inst.Loss == givesUpAtRevoke && isRetry && inst.stop.Err() == nil {
+				return nil
+			}
 			return err
 		}
 	}
@@ -138,11 +141,18 @@ func (h handler) handle(ctx context.Context, m message) error {
 	case h.Result == inTopic || h.Result == inTransaction:
 		return h.write(h.grace, outputOf(m))
 	}
-	err := h.call(ctx, "insert", func() { h.db.insert(m) })
+	err := h.insert(ctx, m)
 	if err != nil && mayRetry && ctx.Err() == nil && h.Loss != ignoresError {
 		return moveTo(retry)
 	}
 	return err
+}
+
+func (inst instance) insert(ctx context.Context, m message) error {
+	if inst.UsesHTTP {
+		return inst.post(ctx, m)
+	}
+	return inst.call(ctx, "insert", func() { inst.db.insert(m) })
 }
 
 func outputOf(m message) message {
