@@ -142,7 +142,8 @@ func (c *Checker) CommittedEarly(countsEffects bool) *Input {
 		if !countsEffects {
 			ignored = max(in.Effects-in.stored, 0)
 		}
-		if c.isCommitted(in) && c.missing(in) > ignored {
+		mayBeParked := len(in.rivals) > 0 // its letter counts only when the others that it fits are finished
+		if c.isCommitted(in) && c.missingGiven(in, in.letters > 0 || mayBeParked) > ignored {
 			return &in.Input
 		}
 	}
