@@ -17,6 +17,7 @@ type design struct {
 
 	Result         resultKind
 	HasDeadLetters bool
+	Letter         letterForm
 	HasRetryTopic  bool
 	Batch, Workers int
 	Linger         time.Duration // how long a batch waits for more records

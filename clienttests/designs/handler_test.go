@@ -133,7 +133,7 @@ func (h handler) handle(ctx context.Context, m message) error {
 	mayRetry := h.HasRetryTopic && m.topic == in
 	switch {
 	case !isValid && h.HasDeadLetters:
-		return moveTo(dead)
+		return h.park(m)
 	case !isValid:
 		return nil
 	case isLate && mayRetry:

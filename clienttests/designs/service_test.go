@@ -21,6 +21,8 @@ func (d design) isInvalid(i int) bool { return d.HasDeadLetters && i%10 == 7 }
 func (d design) input(i int) fakekafka.Record {
 	kind := "order"
 	switch {
+	case d.isInvalid(i) && d.Letter != "":
+		return fakekafka.KV(fmt.Sprint("k-", i%6), invalidObject(i))
 	case d.isInvalid(i):
 		kind = "invalid"
 	case d.HasRetryTopic && i%9 == 4:
@@ -55,6 +57,9 @@ func (d design) service(seed int) servicetest.Service {
 	}
 	if d.HasDeadLetters {
 		s.DeadLetter = dead
+	}
+	if d.Letter == named {
+		s.DeadLetterOf = namedLetter
 	}
 	if d.Client == kafkaGo { // it cannot discard aborted records
 		s.Skip = append(s.Skip, "AbortedInput")

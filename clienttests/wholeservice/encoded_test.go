@@ -29,6 +29,10 @@ func outputInEnvelope(registry *schemaregistry.Registry, _ *kgo.Record, output [
 	return encodedLetter(registry, `{"payload":%q}`, base64.StdEncoding.EncodeToString(output))
 }
 
+func inputInEnvelope(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+	return encodedLetter(registry, `{"payload":%q}`, in.Value)
+}
+
 var encodedRuns = []run{
 	{name: "parks an encoded output", only: "Faults", // its version equals the value of another input
 		change: writesAvro(func(_ *schemaregistry.Registry, _ *kgo.Record, output []byte) (*kgo.Record, error) {
@@ -45,17 +49,35 @@ var encodedRuns = []run{
 			return &kgo.Record{Value: fmt.Appendf(nil, `{"event":{"n":%s}}`, in.Value), Headers: []kgo.RecordHeader{header}}, nil
 		})},
 	{name: "parks an input in an encoded envelope", only: "Faults",
-		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
-			return encodedLetter(registry, `{"payload":%q}`, in.Value)
-		})},
+		change: writesAvro(inputInEnvelope)},
 	{name: "parks an input's place in an encoded envelope", only: "Faults",
 		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
 			return encodedLetter(registry, `{"payload":"","topic":"in","partition":%d,"offset":%d}`, in.Partition, in.Offset)
 		})},
 	{name: "parks an input and reports it in an encoded envelope", relay: relay{hasInvalid: true}, only: "Backlog",
-		change: writesAvro(func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
-			return encodedLetter(registry, `{"payload":%q}`, in.Value)
-		})},
+		change: writesAvro(inputInEnvelope)},
+	{name: "parks equal invalid inputs only in encoded envelopes", relay: relay{hasInvalid: true}, only: "Backlog", not: uncheckedRisk,
+		change: func(t *testing.T, s *servicetest.Service) {
+			input := s.Input
+			s.Input = func(i int) fakekafka.Record {
+				if s.Output(i) == nil {
+					i = 7
+				}
+				return input(i)
+			}
+			avroRelay{letterFor: inputInEnvelope, omitsCopy: true}.replace(t, s)
+		}},
+	{name: "loses the encoded envelope of an invalid input", relay: relay{hasInvalid: true}, only: "Faults", fails: true,
+		change: avroRelay{letterFor: inputInEnvelope, omitsCopy: true, ignoresError: true}.replace, want: []string{anInput + `has no dead letter`}},
+	{name: "parks an ID in an encoded letter", relay: relay{hasInvalid: true}, only: "Backlog", want: []string{`[1-9]\d+ parked`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			avroRelay{omitsCopy: true, letterFor: func(registry *schemaregistry.Registry, in *kgo.Record, _ []byte) (*kgo.Record, error) {
+				return encodedLetter(registry, `{"payload":"order %s"}`, in.Value)
+			}}.replace(t, s)
+			s.DeadLetterOf = func(i int) []fakekafka.Record {
+				return []fakekafka.Record{fakekafka.JSONSubset(fmt.Sprintf(`{"payload":"order %d"}`, i))}
+			}
+		}},
 	{name: "parks an output in an encoded envelope", only: "Faults", change: writesAvro(outputInEnvelope)},
 	{name: "writes an output and reports it in an encoded envelope", only: "Backlog",
 		change: avroRelay{letterFor: outputInEnvelope, reportsOutputs: true}.replace},
@@ -64,7 +86,7 @@ var encodedRuns = []run{
 			return &kgo.Record{Value: fmt.Appendf(nil, `{"event":{"n":%s}}`, in.Value)}, nil
 		}}.replace},
 	{name: "parks an encoded envelope without its record", only: "Faults", fails: true,
-		want: []string{anInput + `has no output`, `1 dead letter could not be matched`},
+		want: []string{noLetterMatches, anInput + `has no output`},
 		change: writesAvro(func(registry *schemaregistry.Registry, _ *kgo.Record, _ []byte) (*kgo.Record, error) {
 			return encodedLetter(registry, `{"payload":"rejected"}`)
 		})},
@@ -85,6 +107,8 @@ func writesAvro(letterFor letterFunc) func(*testing.T, *servicetest.Service) {
 type avroRelay struct {
 	letterFor      letterFunc
 	reportsOutputs bool // it also writes a letter for each output that the broker accepts
+	omitsCopy      bool // it does not park an invalid input unchanged
+	ignoresError   bool // of the letter of an invalid input
 
 	registry  *schemaregistry.Registry
 	isInvalid func(*kgo.Record) bool
@@ -129,7 +153,9 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 	}
 	var letters []*kgo.Record
 	if r.isInvalid(in) {
-		letters = append(letters, &kgo.Record{Topic: "dead", Key: in.Key, Value: in.Value})
+		if !r.omitsCopy {
+			letters = append(letters, &kgo.Record{Topic: "dead", Key: in.Key, Value: in.Value})
+		}
 	} else if cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Key: in.Key, Value: output}).FirstErr() == nil && !r.reportsOutputs {
 		return nil
 	}
@@ -138,5 +164,9 @@ func (r avroRelay) write(ctx context.Context, cl *kgo.Client, in *kgo.Record) er
 		return err
 	}
 	letter.Topic, letter.Key = "dead", in.Key
-	return cl.ProduceSync(ctx, append(letters, letter)...).FirstErr()
+	err = cl.ProduceSync(ctx, append(letters, letter)...).FirstErr()
+	if r.ignoresError && r.isInvalid(in) {
+		return nil
+	}
+	return err
 }

@@ -287,7 +287,7 @@ var allRuns = flag.Bool("all-runs", false, "also run in real time what usually r
 // TestWholeService runs most rows in virtual time, where a busy machine cannot change a verdict.
 func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
-		all := slices.Concat(runs, churnRuns, crashRuns, reportRuns, causeRuns, riskRuns, batchRuns, encodedRuns, []run{panics})
+		all := slices.Concat(runs, churnRuns, crashRuns, reportRuns, causeRuns, riskRuns, batchRuns, encodedRuns, letterRuns, []run{panics})
 		r := all[slices.IndexFunc(all, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
 		if r.change != nil {
@@ -304,7 +304,7 @@ func TestWholeService(t *testing.T) {
 		require.Error(t, err)
 		require.Regexp(t, `OddInput was a record with a null value \(a tombstone\): "key-\d"=null`, string(out))
 	})
-	checkAll(t, slices.DeleteFunc(slices.Concat(runs, reportRuns, causeRuns, riskRuns, batchRuns, encodedRuns), func(r run) bool {
+	checkAll(t, slices.DeleteFunc(slices.Concat(runs, reportRuns, causeRuns, riskRuns, batchRuns, encodedRuns, letterRuns), func(r run) bool {
 		if faketime.Enabled {
 			return r.inRealTime
 		}
