@@ -29,6 +29,8 @@ type design struct {
 	RelayStart, RelayPause, Lease time.Duration // of the outbox
 
 	Loss loss // or another bug
+
+	RunsAll bool // its test sets Strict and Churn
 }
 
 const franzGo, ibmSarama, kafkaGo = "franz-go", "sarama", "kafka-go"

@@ -34,11 +34,26 @@ var (
 const seedVariable = "DESIGNS_SEED"
 
 func TestCorrectDesigns(t *testing.T) {
-	runAll(t, drawCorrect, *correct, "", func(t *testing.T, output string, err error) {
+	draw := func(seed int) design {
+		d := drawCorrect(seed)
+		d.RunsAll = true
+		return d
+	}
+	runAll(t, draw, *correct, "", func(t *testing.T, output string, err error) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, output)
 		}
 		assert.Contains(t, output, "--- PASS: TestCorrectDesigns/Churn")
+	})
+}
+
+// Strict and Churn change only these subtests. TestCorrectDesigns runs the others with the same seeds.
+func TestCorrectDesignsAtTheDefaults(t *testing.T) {
+	runAll(t, drawCorrect, *correct, "(LongOutage|Churn)", func(t *testing.T, output string, err error) {
+		if err != nil {
+			t.Fatalf("%v\n%s", err, output)
+		}
+		assert.Contains(t, output, "--- PASS: TestCorrectDesignsAtTheDefaults/Churn")
 	})
 }
 

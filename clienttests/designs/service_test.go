@@ -43,7 +43,7 @@ func (d design) service(seed int) servicetest.Service {
 			fakekafka.Topic(in, d.Partitions), fakekafka.Topic(out, outPartitions), fakekafka.Topic(dead, 1), fakekafka.Topic(retry, 2),
 		},
 		Group: group, In: in, Input: d.input, Setup: d.setup,
-		Strict: true, Churn: true, ExactlyOnce: d.Result == inTransaction,
+		Strict: d.RunsAll, Churn: d.RunsAll, ExactlyOnce: d.Result == inTransaction,
 	}
 	if d.Result != inStore {
 		s.Out = out
