@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
@@ -40,7 +40,7 @@ type aim struct {
 	isArmed bool           // an early commit causes the crash
 	input   *verdict.Input // that has caused it in the current round, or nil
 	isLate  bool           // that input has got its result just before the crash
-	victim  atomic.Pointer[fakekafka.Process]
+	victim  concurrent.Pointer[fakekafka.Process]
 	news    func() []fakekafka.Event // since the crash
 }
 
@@ -140,7 +140,7 @@ func (b *testbed) crashCommitter(in *verdict.Input) {
 		return
 	}
 	b.aim.isArmed, b.aim.input, b.aim.news = false, in, b.watchGroup()
-	b.aim.victim.Store(p)
+	concurrent.Store(&b.aim.victim, p)
 	text := fmt.Sprintf("instance %q had crashed while input %d was committed without its result; before that, %s", name, in.Number, b.observer.LatestNote())
 	b.note(report.Note{Text: text, Victim: name})
 	p.Crash() // it does not wait, and the instance is restarted
@@ -155,5 +155,5 @@ func (b *testbed) crashCommitter(in *verdict.Input) {
 
 // isOfVictim reports whether the aimed crash has ended the sender of a request. Any goroutine may call it.
 func (a *aim) isOfVictim(c *fakekafka.Call) bool {
-	return c.Process != nil && c.Process == a.victim.Load()
+	return c.Process != nil && c.Process == concurrent.Load(&a.victim)
 }

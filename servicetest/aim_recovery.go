@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -18,7 +19,7 @@ import (
 func (b *testbed) requireNoLoss() {
 	defer b.checker.Waive()
 	b.timeouts.Short = b.timeouts.Long
-	if name := b.aim.victim.Load().Name(); b.isStopped[name] {
+	if name := concurrent.Load(&b.aim.victim).Name(); b.isStopped[name] {
 		b.restart(name)
 	}
 	mark, isHandled := b.checker.Mark(), b.handledSoFar()
@@ -79,5 +80,5 @@ func leaseLimit(ctx context.Context, waited time.Duration) (limit time.Duration,
 
 func (b *testbed) isReturnOfVictim(e fakekafka.Event) bool {
 	isJoin := e.Kind == groups.EventJoined || e.Kind == groups.EventReplaced
-	return isJoin && e.ClientID == b.aim.victim.Load().Name()
+	return isJoin && e.ClientID == concurrent.Load(&b.aim.victim).Name()
 }

@@ -17,46 +17,50 @@ import (
 )
 
 func TestReferenceHasTheRules(t *testing.T) {
-	rows := []string{}
+	var order []string
+	names := map[string][]string{} // by their cells
 	add := func(name string, r rules) {
 		failsUnless := map[bool]string{false: "Fails", true: "Allowed"}
-		cells := []string{
-			name,
+		cells := strings.Join([]string{
 			[]string{forbidden: "Fails", excused: "Fails with `ExactlyOnce`", tolerated: "Fails with `ExactlyOnce`", ignored: "Allowed"}[r.duplicates],
 			failsUnless[r.ignoresWrongResults], failsUnless[r.ignoresCommits],
 			[]string{noRestart: "Fails", afterError: "Restarts after an error", afterAnyEnd: "Restarts"}[r.restarts],
+		}, " | ")
+		if names[cells] == nil {
+			order = append(order, cells)
 		}
-		rows = append(rows, "| "+strings.Join(cells, " | ")+" |\n")
+		if !slices.Contains(names[cells], name) {
+			names[cells] = append(names[cells], name)
+		}
 	}
 	for _, sub := range subtests() {
-		name := "`" + sub.name + "`"
-		if sub.play != nil && !sub.isChurn && sub.rules != roundsRules {
-			add(name, sub.rules)
+		if sub.play != nil && !sub.isChurn && sub.name != "BusyJoin" {
+			add("`"+sub.name+"`", sub.rules)
 		}
 		if sub.withCall != nil {
-			add(name+", with a held call", sub.withCall.rules)
+			add("`HeldCalls`", sub.withCall.rules)
 		}
 		if sub.runner == searchClusters {
 			f := faultSearch{suite: new(suite), subtest: sub}
-			add(name+", with `MoreFaults`", f.rulesOf(schedule.Schedule{{Kind: schedule.LoseResponse}}, knowledge{}))
+			add("`MoreFaults`", f.rulesOf(schedule.Schedule{{Kind: schedule.LoseResponse}}, knowledge{}))
 		}
+	}
+	add("`AimedCrash`", aimedCrashRules)
+	add("a round with only input", rulesOfRound(plan.Round{}))
+	add("a round without input", rulesOfRound(plan.Round{Event: plan.Quiet}))
+	add("a round with a failure or the outage", rulesOfRound(plan.Round{Condition: plan.FailingWrites}))
+	add("a round with a failure or the outage", rulesOfRound(plan.Round{Event: plan.Outage}))
+	add("a round with a held call", rulesOfRound(plan.Round{Event: plan.HungCall}))
+	add("any other round", rulesOfRound(plan.Round{Event: plan.Crash}))
+
+	table := "|---|\n"
+	for _, cells := range order {
+		runs := strings.Join(names[cells], ", ")
+		table += "| " + strings.ToUpper(runs[:1]) + runs[1:] + " | " + cells + " |\n"
 	}
 	reference, err := os.ReadFile("../docs/reference/servicetest.md")
 	require.NoError(t, err)
-	requireTable := func() {
-		table := "|---|\n" + strings.Join(rows, "") + "\n"
-		require.True(t, strings.Contains(string(reference), table), "the reference needs these rows:\n%s", table)
-	}
-	requireTable()
-
-	rows = nil
-	add("Only input", rulesOfRound(plan.Round{}))
-	add("No input", rulesOfRound(plan.Round{Event: plan.Quiet}))
-	add("Failing commits, writes or calls", rulesOfRound(plan.Round{Condition: plan.FailingWrites}))
-	add("The outage", rulesOfRound(plan.Round{Event: plan.Outage}))
-	add("A call that is held or hangs", rulesOfRound(plan.Round{Event: plan.HungCall}))
-	add("Anything else", rulesOfRound(plan.Round{Event: plan.Crash}))
-	requireTable()
+	require.True(t, strings.Contains(string(reference), table+"\n"), "the reference needs these rows:\n%s", table)
 }
 
 func TestSeverityOfADuplicateAfterALostResponse(t *testing.T) {
