@@ -127,7 +127,7 @@ var runs = []run{
 			})
 		}
 	}},
-	{name: "no member", relay: relay{standalone: true}, skips: 4, want: []string{`but does not join it`}},
+	{name: "no member", relay: relay{standalone: true}, skips: 5, want: []string{`but does not join it`}},
 	{name: "TLS, brokers and a data directory", inRealTime: true, short: true, relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.TLS(nil), fakekafka.Brokers(3), fakekafka.DataDir(t.TempDir()), fakekafka.NoProcessErrors())
 	}},
