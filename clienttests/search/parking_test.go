@@ -65,6 +65,16 @@ func TestParkingWithoutAPromiseIsNotCovered(t *testing.T) {
 	}
 }
 
+func TestParkingExcusesNoPanic(t *testing.T) {
+	t.Parallel()
+	r := explore.Search(t, withoutPromise(inOrder(orElse(forward, func(p *fakekafka.Process, cl *kgo.Client, r *kgo.Record) error {
+		_ = park(p, cl, r)
+		panic("nil map")
+	}))))
+	require.NotEmpty(t, r.Failures, r)
+	require.Contains(t, r.String(), "nil map")
+}
+
 func TestShareGroupMayArchiveARejectedRecord(t *testing.T) {
 	t.Parallel()
 	sharing := func(onError kgo.AckStatus) explore.Scenario {
@@ -130,5 +140,7 @@ func TestParkingAfterAnHTTPError(t *testing.T) {
 	parksNoContent := func(p *fakekafka.Process, cl *kgo.Client, _ *kgo.Record) error {
 		return park(p, cl, &kgo.Record{Value: []byte("failed")})
 	}
-	requireFinding(t, calling(parksNoContent, "dlq"), "http-error:worker/External/api+POST+%2Fevents#1")
+	const httpError = "http-error:worker/External/api+POST+%2Fevents#1"
+	requireFinding(t, calling(parksNoContent, "dlq"), httpError)
+	requireFinding(t, calling(parkInTable, "dlq"), httpError) // the promise says where records are parked
 }

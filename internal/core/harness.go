@@ -23,7 +23,7 @@ type Harness struct {
 	ChildPanicsFail bool
 }
 
-// ProcessFailure is the detail of the symptom with which a process fails the test of a Harness.
+// ProcessFailure is the detail of the symptom with which a process fails the test of a Harness or a search.
 type ProcessFailure struct {
 	Name    string
 	Summary string // the error in one line

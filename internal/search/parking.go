@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
@@ -20,8 +21,9 @@ func (s *search) excuseParking(res *result) {
 	if res.Failure == nil || res.Ending != inject.Finished || i < 0 {
 		return
 	}
+	_, hasPanicked := res.Failure.Symptom.Detail.(*core.ProcessFailure) // after a fault, an error is no failure
 	action := s.parkingAction(res)
-	if action == "" {
+	if action == "" || hasPanicked || res.judged.FailedDespiteDeadLetters() {
 		return
 	}
 	kind := res.Fired[i].Kind.Selectable()
@@ -47,7 +49,7 @@ func (s *search) parkingAction(res *result) string {
 // It returns "" if there is none.
 func (s *search) newTarget(res *result) string {
 	for _, topic := range res.Baseline.Written {
-		if !slices.Contains(s.baseline.Written, topic) && !res.judged.FailedDespite(topic) {
+		if !slices.Contains(s.baseline.Written, topic) {
 			return topic
 		}
 	}

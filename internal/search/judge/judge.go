@@ -57,7 +57,8 @@ type Run struct {
 	mu       sync.Mutex
 	output   output
 	position Position
-	broken   []Promise
+
+	isUnparked atomic.Bool
 }
 
 // NewRun returns the state for one more run.
@@ -147,18 +148,13 @@ func (r *Run) judge(out output) {
 }
 
 func (r *Run) noteBroken(p Promise) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.broken = append(r.broken, p)
+	if p.DeadLetter != "" {
+		r.isUnparked.Store(true)
+	}
 }
 
-// FailedDespite reports whether the run has broken a promise that accepts the records in this
-// dead-letter topic.
-func (r *Run) FailedDespite(topic string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.broken, func(p Promise) bool { return slices.Contains(p.deadLetters(), topic) })
-}
+// FailedDespiteDeadLetters reports whether the run has broken a promise that names the dead-letter topics.
+func (r *Run) FailedDespiteDeadLetters() bool { return r.isUnparked.Load() }
 
 func (r *Run) finalOutput() output {
 	r.mu.Lock()
