@@ -61,8 +61,8 @@ func (b *testbed) choices() (c plan.Choices) {
 	joins, writes, calls := b.profile.joins, b.service.writes(b.known), b.profile.calls != 0
 	for condition, applies := range []bool{
 		plan.SlowCommits: true, plan.FailingCommits: runs("Faults"),
-		plan.SlowWrites: writes, plan.FailingWrites: writes && runs("BrokenWrites"),
-		plan.SlowCalls: calls, plan.FailingCalls: calls && runs("Faults"),
+		plan.SlowWrites: writes, plan.FailingWrites: writes && runs(longBrokenWritesName),
+		plan.SlowCalls: calls, plan.FailingCalls: calls && runs(moreFaultsName),
 	} {
 		if applies {
 			c.Conditions = append(c.Conditions, plan.Condition(condition))

@@ -166,7 +166,7 @@ func (f *faultSearch) outcome(ctx context.Context, t *testing.T, r *searchreport
 			}
 			o.problems = append(o.problems, problemOfFinding(found))
 			for _, other := range found.Others { // each has a cause of its own
-				o.problems = append(o.problems, problemOfFinding(other))
+				o.problems = append(o.problems, problemOfOtherCause(found, other))
 			}
 		}
 	}
@@ -267,6 +267,16 @@ func problemOfFinding(f searchreport.Finding) *report.Problem {
 	steps := strings.Split(f.Timeline, "\n")[max(0, f.Focus.Timeline-rowsBeforeFault):]
 	p.SetSteps(steps[:min(len(steps), report.TimelineRows+2)])
 	return p
+}
+
+// problemOfOtherCause describes a run that has failed like a finding, but for another cause. The search keeps
+// only the schedule and the cause of such a run.
+func problemOfOtherCause(found, other searchreport.Finding) *report.Problem {
+	other.Test = found.Test
+	return &report.Problem{
+		Kind: problemOfFinding(found).Kind, Signature: other.Cause, Headline: "another run has failed in the same way, for another cause",
+		Cause: other.Diagnosis(), Event: other.Schedule.Describe(), Replay: replayLines(other.Replay()),
+	}
 }
 
 // inWaves is the workload of each run of the search. A fault hits the first waves, and the commit of

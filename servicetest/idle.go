@@ -25,6 +25,7 @@ func idle(b *testbed) {
 	if slices.Contains(choices.Events, plan.Quiet) {
 		b.rest(b.profile.idleTime(), never)
 	}
+	b.provokeStaleCommits(b.timeouts.Short) // the probe sees no timer if the service also commits each batch
 }
 
 // idleTime lets a commit timer fire three times. It exceeds the usual delay of a retry.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
+	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
@@ -124,6 +125,22 @@ func TestChurnNeedsItsFieldAndFollowsSkip(t *testing.T) {
 	c := (&testbed{conditions: conditions{service: s, profile: profile{joins: true}}}).choices()
 	require.Equal(t, []plan.Condition{plan.SlowCommits, plan.SlowWrites, plan.FailingWrites}, c.Conditions)
 	require.Equal(t, []plan.Event{plan.Start, plan.Stop, plan.Election, plan.Restart, plan.Quiet, plan.NewPartitions}, c.Events)
+}
+
+func TestRoundsFailNoWorkOfAServiceThatParksOutOfSight(t *testing.T) {
+	setShort(t, false)
+	s := Service{Out: "out", Skip: []string{"MoreFaults", "LongBrokenWrites", "HeldCalls"}}
+	c := (&testbed{conditions: conditions{service: s, profile: profile{joins: true, calls: httpCalls}}}).choices()
+	require.ElementsMatch(t, []plan.Condition{plan.SlowCommits, plan.FailingCommits, plan.SlowWrites, plan.SlowCalls}, c.Conditions)
+	require.True(t, c.NoStalls)
+}
+
+func TestAnotherCauseHasAHeadlineAndAReplay(t *testing.T) {
+	other := searchreport.Finding{Schedule: schedule.Schedule{{Kind: schedule.CrashAfter}}, Cause: "it committed first"}
+	p := problemOfOtherCause(searchreport.Finding{Test: "TestBilling/Faults", Message: "lost"}, other)
+	require.NotEmpty(t, p.Headline)
+	require.Equal(t, "it committed first", p.Cause)
+	require.Contains(t, p.Replay[0], "TestBilling")
 }
 
 func TestOnlyAnInstanceThatStillFailsIsACause(t *testing.T) {

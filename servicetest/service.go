@@ -79,7 +79,7 @@ type Service struct {
 	Stored func(t testing.TB, k *fakekafka.Cluster, i int) (got, want int)
 
 	// Ordered requires that the outputs of each key first appear in the order of their inputs. It
-	// compares only outputs that have equal keys too, and fails if it has compared none.
+	// compares only outputs that have equal keys too. Backlog fails if it has compared none.
 	Ordered bool
 
 	// ExactlyOnce forbids duplicates even after a disturbance. OddInput allows duplicates, and so does a run

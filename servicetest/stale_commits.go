@@ -24,13 +24,13 @@ func (b *testbed) checkMovedBack(f verdict.Finding) {
 }
 
 // provokeStaleCommits shows whether a former owner that has committed an old offset keeps doing so. Its
-// next commit may need more input, or its timer.
-func (b *testbed) provokeStaleCommits() {
+// next commit may need more input, or a timer of up to this interval.
+func (b *testbed) provokeStaleCommits(interval time.Duration) {
 	for seen := 0; b.checker.StaleCommits() > seen && b.checker.StaleCommits() <= verdict.MaxStaleCommits; {
 		seen = b.checker.StaleCommits()
 		b.input.SendToAll(1)
 		b.awaitResults()
-		b.linger(time.Second+2*b.profile.commitLag, func() bool { return b.checker.StaleCommits() != seen })
+		b.linger(interval, func() bool { return b.checker.StaleCommits() != seen })
 	}
 }
 

@@ -133,7 +133,7 @@ func subtests() []subtest {
 	}, {
 		name: moreFaultsName, runner: otherSubtests, isLong: true, follows: []string{"Faults"},
 	}, {
-		name: longBrokenWritesName, runner: otherSubtests, isLong: true,
+		name: longBrokenWritesName, runner: otherSubtests, isLong: true, follows: []string{"BrokenWrites"},
 	}, {
 		name: heldCallsName, runner: otherSubtests, isLong: true,
 	}, {

@@ -241,7 +241,7 @@ func (b *testbed) finish() {
 	if b.rules.ignoresCommits {
 		b.awaitResults()
 	} else {
-		b.provokeStaleCommits()
+		b.provokeStaleCommits(time.Second + 2*b.profile.commitLag)
 		b.awaitDone()
 	}
 	if slices.Contains(b.service.Skip, rollingRestartName) { // the user accepts a failing stop

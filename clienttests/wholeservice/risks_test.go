@@ -48,6 +48,8 @@ var riskRuns = []run{
 		want: []string{keepsCommitting, `forget its offset`, acceptsRepeats}},
 	{name: "commits its former partitions on a timer", only: "ScaleOut", fails: true,
 		change: committer{keepsRevoked: true, timer: 5 * time.Second}.replace, want: []string{keepsCommitting}},
+	{name: "commits its former partitions on a timer, and each batch", only: "Idle", fails: true,
+		change: committer{keepsRevoked: true, timer: 5 * time.Second, alsoEachBatch: true}.replace, want: []string{keepsCommitting}},
 
 	{name: "blocks a rebalance for a short batch", only: "BusyJoin", change: blocker{batch: 50, backoff: time.Second}.replace, not: `expired`},
 	{name: "blocks a rebalance for a long batch", only: "BusyJoin", fails: true, change: blocker{batch: 1000, backoff: time.Second}.replace,
@@ -59,6 +61,7 @@ var riskRuns = []run{
 // A committer is a relay that keeps its offsets itself. Its zero value is correct, and commits each batch.
 type committer struct {
 	timer         time.Duration // it commits at this interval instead
+	alsoEachBatch bool          // beside the timer
 	resendsFailed bool          // a failed commit, after the next one
 
 	// The bugs.
@@ -143,6 +146,9 @@ func (c committer) run(ctx context.Context, p *fakekafka.Process) error {
 		if c.swapsCommits && len(records) > 100 {
 			commit(cl)
 			_ = cl.CommitRecords(p.Context(), records[0])
+		}
+		if c.alsoEachBatch {
+			_ = cl.CommitRecords(p.Context(), records...)
 		}
 		if c.timer == 0 {
 			commit(cl)

@@ -122,7 +122,11 @@ func (r Round) String() string {
 	if r.OutlastsRebalance() {
 		text += fmt.Sprintf(", with %s until the end of the rebalance", r.Condition)
 	} else if r.Condition != Healthy {
-		text += fmt.Sprintf(", during %s of %s%s", (r.Lead + r.Length).Round(time.Second), r.Condition, r.detail())
+		length := (r.Lead + r.Length).Round(time.Second).String()
+		if r.Event == Start { // the condition also lasts until the first instance has learned of the rebalance
+			length = "at least " + length
+		}
+		text += fmt.Sprintf(", during %s of %s%s", length, r.Condition, r.detail())
 	}
 	if r.Returns {
 		text += `; then "b" was started again`
