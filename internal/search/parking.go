@@ -7,7 +7,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
-	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -62,21 +61,24 @@ func (s *search) impliedFaultNotes() (lines []string) {
 	isUnaffected := func(faults schedule.Schedule) bool { return !slices.ContainsFunc(faults, s.planner.AllowsParking) }
 	for _, found := range s.report.Failures {
 		if len(s.Replay) == 0 && !isUnaffected(found.Schedule) && !slices.ContainsFunc(found.Similar, isUnaffected) {
-			lines = append(lines, s.impliedFaultNote(found))
+			for _, faults := range append([]schedule.Schedule{found.Schedule}, found.Similar...) {
+				lines = append(lines, s.impliedFaultNote(faults))
+			}
 		}
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)
 }
 
-func (s *search) impliedFaultNote(found report.Finding) string {
+func (s *search) impliedFaultNote(faults schedule.Schedule) string {
 	tries, kind := "rejects writes to every topic", schedule.PermanentError
-	if found.Schedule.HasKind(schedule.HTTPError) {
+	if faults.HasKind(schedule.HTTPError) {
 		tries, kind = "tries the status 503", schedule.HTTPError
 	}
 	remedy := fmt.Sprintf("exclude %s in Scenario.Filter", kind)
 	if s.Command != nil {
 		remedy = "list the kinds to try in " + s.setting("Scenario.Faults")
 	}
-	return fmt.Sprintf("by default, the search %s; if the application may drop such a record, or parks it without a step, %s", tries, remedy)
+	return fmt.Sprintf("by default, the search %s; if the application may drop such a record, or parks it without a step "+
+		"or where it also writes without faults, %s", tries, remedy)
 }
