@@ -11,15 +11,16 @@ import (
 
 // This file has the checks of commits that move an offset back.
 
+func (s *Service) acceptsMovedBack() bool { return slices.Contains(s.Skip, cleanStopName) }
+
 // checkMovedBack reports such a commit. It makes a restart repeat finished input, which a user accepts by
 // skipping CleanStop. No failed write or call is a reason for it, so it ignores the rules of the run.
 func (b *testbed) checkMovedBack(f verdict.Finding) {
-	const acceptedBy = "CleanStop"
-	if slices.Contains(b.service.Skip, acceptedBy) || b.hasNoted(f.Kind) {
+	if b.service.acceptsMovedBack() || b.hasNoted(f.Kind) {
 		return
 	}
 	p := b.evidence().Describe(f)
-	adviseSkip(acceptedBy, p)
+	adviseSkip(cleanStopName, p)
 	b.report(p, nil)
 }
 

@@ -111,7 +111,7 @@ func subtests() []subtest {
 		name: "NewGroup", play: newGroup, role: special, isStrict: true, cost: cost{time.Second, 2},
 		rules: rules{requiresEarlyInput: true},
 	}, {
-		name: "CleanStop", play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
+		name: cleanStopName, play: cleanStop, role: special, isStrict: true, cost: cost{2 * time.Second, 6},
 		rules:     rules{whyOnce: "although its instance had finished it before a clean stop", waitsLong: true},
 		resembles: slowly(plan.Stop),
 	}, {
@@ -145,6 +145,7 @@ func subtests() []subtest {
 
 const (
 	rollingRestartName   = "RollingRestart"
+	cleanStopName        = "CleanStop"
 	moreFaultsName       = "MoreFaults"
 	longBrokenWritesName = "LongBrokenWrites"
 	heldCallsName        = "HeldCalls"

@@ -104,6 +104,7 @@ func (b *testbed) setUp() {
 		In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), ExactlyOnce: s.ExactlyOnce,
 		Partitions: partitions, Matching: traffic.View(b.k, s.Out), Invalid: b.known.invalid,
 		Ordered: s.Ordered && !b.rules.ignoresOrder, RequiresEarlyInput: b.rules.requiresEarlyInput,
+		AcceptsUndoneCommits: s.acceptsMovedBack(),
 	}
 	source := traffic.Source{Input: s.Input, Output: s.Output, DeadLetterOf: s.DeadLetterOf}
 	if s.Stored != nil {

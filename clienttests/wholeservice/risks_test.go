@@ -33,6 +33,11 @@ var riskRuns = []run{
 		committer{swapsCommits: true}.replace(t, s)
 		s.Skip = []string{"CleanStop"}
 	}},
+	{name: "accepts commits out of order, but ends behind", only: "Backlog", fails: true, want: []string{`is not committed`},
+		change: func(t *testing.T, s *servicetest.Service) {
+			committer{reversesCommits: true}.replace(t, s)
+			s.Skip = []string{"CleanStop"}
+		}},
 	{name: "undoes its commit at a revocation", only: "RollingRestart", fails: true, change: committer{endsOneShort: true}.replace,
 		want: []string{undoesCommit}},
 	{name: "resends a commit after a failure of its coordinator, as librdkafka does", only: short, want: []string{`risk: a late commit`},
@@ -65,9 +70,10 @@ type committer struct {
 	resendsFailed bool          // a failed commit, after the next one
 
 	// The bugs.
-	swapsCommits bool // the commit of a batch's first record follows that of its last
-	endsOneShort bool // its commit at a revocation has the offset of the last record
-	keepsRevoked bool // the offsets of its former partitions
+	swapsCommits    bool // the commit of a batch's first record follows that of its last
+	reversesCommits bool // and no later commit restores the offset
+	endsOneShort    bool // its commit at a revocation has the offset of the last record
+	keepsRevoked    bool // the offsets of its former partitions
 }
 
 func (c committer) replace(t *testing.T, s *servicetest.Service) { withFunction(c.run)(t, s) }
@@ -152,6 +158,9 @@ func (c committer) run(ctx context.Context, p *fakekafka.Process) error {
 		}
 		if c.timer == 0 {
 			commit(cl)
+		}
+		if c.reversesCommits && len(records) > 1 {
+			_ = cl.CommitRecords(p.Context(), records[0])
 		}
 		mu.Unlock()
 	}

@@ -24,7 +24,7 @@ const (
 	commitInOrder = "send the commits of a partition one at a time, and none below an earlier one; " +
 		"a commit has the offset after the last finished record"
 	commitOnlyOwned = "at a revocation, finish or drop the partition's work and forget its offset; " +
-		"if the client reports no revocation, commit each batch once, and keep no queue of fetched records"
+		"if the client reports no revocation, commit each batch only once"
 )
 
 // RejoinSooner is the remedy for a member whose work makes it miss a rebalance.

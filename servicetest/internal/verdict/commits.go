@@ -9,9 +9,9 @@ import (
 
 // This file finds the commits that come too late or too early.
 
-// MaxStaleCommits is how often a correct member may commit an old offset of a partition that it has lost.
-// kafka-go's Reader reports no revocation, so it commits the work in progress. With CommitInterval, a
-// commit of the work that was already finished can precede that one.
+// MaxStaleCommits is how often in a row a correct member may commit an old offset of a partition that it has
+// lost, without advancing. kafka-go's Reader reports no revocation, so it commits the work in its queues.
+// With CommitInterval, a commit of the work that was already finished can precede those.
 const MaxStaleCommits = 2
 
 // An offsetHistory follows the commits to one partition of the input.
@@ -24,8 +24,14 @@ type offsetHistory struct {
 	// inherited is the end of the partition at the latest rebalance or interruption. The commits up to
 	// there may be repeated, or arrive in any order.
 	inherited    int64
-	isUndone     bool           // a commit has moved the offset back, and no commit has restored it
-	staleCommits map[string]int // of each former owner, since it has lost the partition
+	isUndone     bool                // a commit has moved the offset back, and no commit has restored it
+	staleCommits map[string]staleRun // of each former owner, since it has lost the partition
+}
+
+// A staleRun counts a former owner's commits since it has last advanced.
+type staleRun struct {
+	offset int64
+	count  int
 }
 
 // mayHaveFormerOwners reports whether a partition may have moved between members.
@@ -59,9 +65,9 @@ func (c *Checker) observeEvents(o Observation) {
 
 func (h *offsetHistory) assign(member string, end int64) {
 	if h.owner == "" {
-		h.staleCommits = map[string]int{}
+		h.staleCommits = map[string]staleRun{}
 	} else {
-		h.inherited, h.staleCommits[h.owner] = end, 0
+		h.inherited, h.staleCommits[h.owner] = end, staleRun{}
 	}
 	delete(h.staleCommits, member)
 	h.owner, h.start = member, h.latest
@@ -83,6 +89,7 @@ func (c *Checker) observeCommit(h *offsetHistory, e model.Event, partition int32
 	case e.Offset >= h.latest:
 	case isLate && c.mayHaveFormerOwners():
 		f.Kind, f.Rule, movesBack = Risk, LateCommit, true
+	case c.contract.AcceptsUndoneCommits: // the offset must still be committed in the end
 	case isByCommitter && !isInherited && committer != "" && c.hasInputFrom(f.Commit, min(h.latest, end)):
 		f.Rule, movesBack = UndoneCommit, true
 	}
@@ -91,9 +98,13 @@ func (c *Checker) observeCommit(h *offsetHistory, e model.Event, partition int32
 		c.committed[partition] = max(c.committed[partition], min(h.latest, end))
 		c.add(f)
 	}
-	if count, isFormerOwner := h.staleCommits[e.Member]; isFormerOwner && e.Offset < h.highest {
-		h.staleCommits[e.Member]++
-		if count == MaxStaleCommits {
+	if run, isFormerOwner := h.staleCommits[e.Member]; isFormerOwner && e.Offset < h.highest {
+		if e.Offset > run.offset { // it is working off a queue, which ends
+			run = staleRun{offset: e.Offset}
+		}
+		run.count++
+		h.staleCommits[e.Member] = run
+		if run.count == MaxStaleCommits+1 {
 			f.Kind, f.Rule, f.Bound = BadCommit, StaleCommits, h.highest
 			c.add(f)
 		}
@@ -117,7 +128,7 @@ func (c *Checker) hasInputFrom(from Place, end int64) bool {
 func (c *Checker) StaleCommits() (most int) {
 	for _, h := range c.offsets {
 		for _, m := range c.group.Members {
-			most = max(most, h.staleCommits[m.ID])
+			most = max(most, h.staleCommits[m.ID].count)
 		}
 	}
 	return most

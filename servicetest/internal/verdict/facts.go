@@ -17,6 +17,8 @@ type Contract struct {
 	// RequiresEarlyInput requires the results of the inputs that precede the first commit of their
 	// partition, even if the members of one instance take that partition from each other.
 	RequiresEarlyInput bool
+	// AcceptsUndoneCommits lets a member move its own commit back, if it restores it later.
+	AcceptsUndoneCommits bool
 
 	Partitions int         // of In
 	Matching   match.Topic // the view of Out, whose schema registry all matchers use
