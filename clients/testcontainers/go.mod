@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/containerd/errdefs v1.0.0
-	github.com/fakekafka/fakekafka v0.0.0-20270109093243-e7949d4a388b
+	github.com/fakekafka/fakekafka v0.0.0-20270109104646-f513a915eaea
 	github.com/moby/moby/api v1.54.1
 	github.com/testcontainers/testcontainers-go v0.42.0
 )
