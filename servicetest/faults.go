@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/cause"
@@ -294,11 +293,7 @@ func inWaves(b *testbed) {
 	b.awaitFetch()
 	for range laterWaves {
 		b.linger(time.Second+2*b.profile.latency, b.handledSoFar())
-		// A further wave would only serve a fault that hits this one.
-		isLast := b.profile.hasCostlyWaves() && core.Of(b.k).Options.Harness.HasFaulted.Load()
-		if b.input.SendToAll(wave); isLast {
-			break
-		}
+		b.input.SendToAll(wave)
 	}
 	if slices.ContainsFunc(b.faults, isOfMoreFaults) { // input must also follow an outage, and a fault at a commit that a timer sends
 		b.awaitResults()

@@ -54,11 +54,6 @@ func (p *profile) wave() int { return p.inputFor(time.Second, 4, 12) }
 // hasSlowWaves reports whether each wave of Faults, and the stop, would wait for a fetch.
 func (p *profile) hasSlowWaves() bool { return p.waitsForBytes() && p.wave() >= minBacklog }
 
-// hasCostlyWaves reports whether each wave of Faults takes over a second, and its runs cannot overlap.
-func (p *profile) hasCostlyWaves() bool {
-	return p.instances == 1 && time.Duration(p.wave())*p.perRecord > time.Second
-}
-
 // waitsForBytes reports whether the broker holds each input for seconds, because the fetches ask
 // for more.
 func (p *profile) waitsForBytes() bool {

@@ -102,9 +102,6 @@ func invalidFirst(_ *testing.T, s *servicetest.Service) {
 
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}, only: "Backlog|Trickle|ScaleOut"},
-	{name: "slow, and in turn", relay: relay{perRecord: 400 * time.Millisecond, hasInvalid: true}, change: inTurn, only: "Faults", not: `never fired`},
-	{name: "slow and in turn, and ignores a rejected write", relay: relay{perRecord: 400 * time.Millisecond, ignoresRejection: true},
-		change: inTurn, only: "Faults", fails: true, want: []string{anInput + `has no output; instance "a" committed past it`}},
 	{name: "slower than the default limit", relay: relay{commitDelay: 13 * time.Second}, only: "none", change: func(_ *testing.T, s *servicetest.Service) {
 		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
 	}},

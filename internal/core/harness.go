@@ -19,8 +19,6 @@ type Harness struct {
 	AwaitRestart func(ctx context.Context, process string) bool
 	// AcceptsErrors replaces Options.OnError.
 	AcceptsErrors atomic.Bool
-	// HasFaulted is set when a search has injected a fault into the run, and that fault has had an effect.
-	HasFaulted atomic.Bool
 	// ChildPanicsFail makes the panic of a Go child fail a run without faults, even if errors do not.
 	ChildPanicsFail bool
 }

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -111,8 +110,6 @@ func (in *injector) fire(r *request) {
 	in.skipTimeouts(in.rec.all()...)
 	if !effective {
 		in.withdraw(r)
-	} else if h := core.Of(in.k).Options.Harness; h != nil {
-		h.HasFaulted.Store(true)
 	}
 }
 
