@@ -25,13 +25,14 @@ func idle(b *testbed) {
 	if slices.Contains(choices.Events, plan.Quiet) {
 		b.rest(b.profile.idleTime(), never)
 	}
-	b.provokeStaleCommits(b.timeouts.Short) // the probe sees no timer if the service also commits each batch
+	b.provokeStaleCommits(min(b.timeouts.Short, longestIdleTime)) // the probe sees no timer if the service also commits each batch
 }
+
+const longestIdleTime = 30 * time.Second
 
 // idleTime lets a commit timer fire three times. It exceeds the usual delay of a retry.
 func (p *profile) idleTime() time.Duration {
-	const longest = 30 * time.Second
-	return min(max(3*(p.latency+p.commitLag)+time.Second, heartbeatTime), longest)
+	return min(max(3*(p.latency+p.commitLag)+time.Second, heartbeatTime), longestIdleTime)
 }
 
 // rejectCommit fails one commit with an error that the clients pass to the service, and lets the next ones succeed.
