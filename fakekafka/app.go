@@ -240,12 +240,8 @@ func (a *App) fail(err error) {
 		defer k.waits.TestFailed() // some frameworks panic in Error
 	}
 	if o := k.core.Options; o.Harness != nil || o.Search != nil {
-		var s symptom.Symptom
-		if o.Harness == nil { // a search may blame it on a missing or a repeated record
-			s = symptom.OwnCheck
-		}
-		s.Detail = &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
-		err = symptom.Attach(err, s)
+		failure := &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
+		err = symptom.Attach(err, symptom.Symptom{Detail: failure})
 	}
 	if advice := k.adviceOnError(err); advice != "" {
 		err = fmt.Errorf("%w\n    %s", err, advice)

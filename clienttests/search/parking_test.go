@@ -4,6 +4,7 @@ package search
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"testing"
 
@@ -75,6 +76,22 @@ func TestParkingExcusesNoPanic(t *testing.T) {
 	require.Contains(t, r.String(), "nil map")
 }
 
+func TestParkingExcusesNoLaterPanic(t *testing.T) {
+	t.Parallel()
+	r := explore.Search(t, withoutPromise(func(ctx context.Context, p *fakekafka.Process) error {
+		hasParked := false
+		err := inOrder(orElse(forward, func(p *fakekafka.Process, cl *kgo.Client, r *kgo.Record) error {
+			hasParked = true
+			return park(p, cl, r)
+		}))(ctx, p)
+		if hasParked {
+			panic("at the stop")
+		}
+		return err
+	}))
+	require.NotEmpty(t, r.Failures, r)
+}
+
 func TestShareGroupMayArchiveARejectedRecord(t *testing.T) {
 	t.Parallel()
 	sharing := func(onError kgo.AckStatus) explore.Scenario {
@@ -143,4 +160,10 @@ func TestParkingAfterAnHTTPError(t *testing.T) {
 	const httpError = "http-error:worker/External/api+POST+%2Fevents#1"
 	requireFinding(t, calling(parksNoContent, "dlq"), httpError)
 	requireFinding(t, calling(parkInTable, "dlq"), httpError) // the promise says where records are parked
+
+	repeats := calling(func(p *fakekafka.Process, cl *kgo.Client, r *kgo.Record) error {
+		return errors.Join(parkInTable(p, cl, r), forward(p, cl, r), forward(p, cl, r))
+	}, "")
+	repeats.Promises[0].Guarantee = explore.ExactlyOnce
+	requireFinding(t, repeats, httpError) // parking explains no duplicate
 }

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -20,15 +22,22 @@ func (s *search) excuseParking(res *result) {
 	if res.Failure == nil || res.Ending != inject.Finished || i < 0 {
 		return
 	}
-	_, hasPanicked := res.Failure.Symptom.Detail.(*core.ProcessFailure) // after a fault, an error is no failure
+	namesDeadLetters := slices.ContainsFunc(s.Promises, func(p judge.Promise) bool { return p.DeadLetter != "" })
 	action := s.parkingAction(res)
-	if action == "" || hasPanicked || res.judged.FailedDespiteDeadLetters() {
+	if action == "" || namesDeadLetters || slices.ContainsFunc(res.Symptoms, isUnrelatedToParking) {
 		return
 	}
 	kind := res.Fired[i].Kind.Selectable()
 	res.Failure, res.Unproven = nil, res.Fired
 	res.uncovered = fmt.Sprintf("%s, because %s; to judge such a run, add %[1]s to %[3]s",
 		kind, action, s.setting("Scenario.Faults"))
+}
+
+// isUnrelatedToParking reports whether a failure is a duplicate or a panic. After a fault, the error of a
+// process is no failure.
+func isUnrelatedToParking(s symptom.Symptom) bool {
+	_, hasPanicked := s.Detail.(*core.ProcessFailure)
+	return hasPanicked || (s.Repeated && !s.Missing)
 }
 
 // parkingAction says how a failed run may have parked a record, or returns "".

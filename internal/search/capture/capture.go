@@ -2,10 +2,13 @@
 // real test shows.
 package capture
 
+import "github.com/fakekafka/fakekafka/internal/check/symptom"
+
 // Result is what a test has reported.
 type Result struct {
-	Failure      *Message // the first one
-	FailedByUser bool     // see Message.ByUser; it may be a later failure
+	Failure      *Message          // the first one
+	Symptoms     []symptom.Symptom // of all failures
+	FailedByUser bool              // see Message.ByUser; it may be a later failure
 	Skipped      bool
 
 	Log   []string // until the first failure or the skip
@@ -28,6 +31,9 @@ func (t *T) Result() Result {
 	res := Result{
 		FailedByUser: t.failedByUser, Skipped: t.skipped,
 		Log: t.log.lines(), Focus: t.log.focus(), Later: t.later.lines(),
+	}
+	for _, m := range t.failures {
+		res.Symptoms = append(res.Symptoms, m.Symptom)
 	}
 	if len(t.failures) > 0 {
 		res.Failure = new(t.failures[0])

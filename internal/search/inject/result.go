@@ -3,6 +3,7 @@ package inject
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
@@ -27,7 +28,8 @@ type Result struct {
 	PollFollowed bool
 	Redeployed   bool // the search has stopped a process gracefully
 
-	Failure  *capture.Message // the first one
+	Failure  *capture.Message  // the first one
+	Symptoms []symptom.Symptom // of all failures
 	Timeline string
 	Logs     []string
 	Later    []string // see capture.Result
@@ -108,7 +110,7 @@ func (r *Run) result() Result {
 		res.Ending = Skipped
 	}
 	if reported.Failure != nil && res.Ending != Invalid && res.Ending != Killed {
-		res.Failure = reported.Failure
+		res.Failure, res.Symptoms = reported.Failure, reported.Symptoms
 		res.Timeline, res.Focus.Timeline = r.rec.trace.format()
 		res.Focus.Log = reported.Focus
 	}

@@ -57,8 +57,6 @@ type Run struct {
 	mu       sync.Mutex
 	output   output
 	position Position
-
-	isUnparked atomic.Bool
 }
 
 // NewRun returns the state for one more run.
@@ -134,7 +132,6 @@ func (r *Run) judge(out output) {
 		}
 		if broken := ref.violation(out, c); broken != nil {
 			r.in.Fail(*broken)
-			r.noteBroken(ref.Promise)
 			passed = false
 		}
 		parked, unchecked = parked || c.parked, unchecked || c.unchecked
@@ -146,15 +143,6 @@ func (r *Run) judge(out output) {
 		r.tally.unchecked.Add(1)
 	}
 }
-
-func (r *Run) noteBroken(p Promise) {
-	if p.DeadLetter != "" {
-		r.isUnparked.Store(true)
-	}
-}
-
-// FailedDespiteDeadLetters reports whether the run has broken a promise that names the dead-letter topics.
-func (r *Run) FailedDespiteDeadLetters() bool { return r.isUnparked.Load() }
 
 func (r *Run) finalOutput() output {
 	r.mu.Lock()
