@@ -204,6 +204,7 @@ func (c *churner) restartForNewPartitions(waited time.Duration, isRead func() bo
 	// Without a member, the partitions may be one of the service's settings.
 	if c.profile.joins && slices.Contains(c.choices().Events, plan.Stop) {
 		c.end("a")
+		c.apps["a"].Process().Expire() // a static member would return without a rebalance
 		c.restart("a")
 		c.sendWave(heartbeatTime)
 		if !c.linger(c.timeouts.Long, isRead) {

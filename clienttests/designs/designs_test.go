@@ -57,6 +57,20 @@ func TestCorrectDesignsAtTheDefaults(t *testing.T) {
 	})
 }
 
+// A static leader of sarama stops watching its topics after a restart, and a restart causes no rebalance.
+func TestNewPartitionsOfStaticMembers(t *testing.T) {
+	draw := func(int) design {
+		return design{
+			Client: ibmSarama, Strategy: "range", Commit: afterEach, IsStatic: true, Brokers: 1, Partitions: 1, Consumers: 1,
+			Interval: time.Second, Session: 45 * time.Second, Result: inTopic, Batch: 1, Workers: 1, ExitsAtError: true, RunsAll: true,
+		}
+	}
+	runAll(t, draw, min(*correct, 1), "LongChurn", func(t *testing.T, output string, err error) {
+		assert.NoError(t, err, output)
+		assert.Contains(t, output, "has not read the new partitions", "the risk")
+	})
+}
+
 // Some losses need a race, so one design in a hundred may pass.
 func TestLossyDesigns(t *testing.T) {
 	var missed atomic.Int64
@@ -90,7 +104,7 @@ func runAll(t *testing.T, draw func(seed int) design, count int, subtests string
 	const longChurnEvery = 40 // LongChurn costs several times as much as all other subtests
 	if seed, err := strconv.Atoi(os.Getenv(seedVariable)); err == nil {
 		s := draw(seed).service(seed)
-		if seed%longChurnEvery != 0 {
+		if seed%longChurnEvery != 0 && subtests != "LongChurn" {
 			s.Skip = append(s.Skip, "LongChurn")
 		}
 		servicetest.Run(t, s)
