@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// This test is not parallel. The collector scans the frame of a preempted goroutine conservatively,
+// so a stale address in another test could keep the buffer alive.
 func TestRestoredSegmentIsFreedOnceItShrinks(t *testing.T) {
-	t.Parallel()
 	content := func(l *Log, from int64) (all []byte) {
 		for b := range l.Batches(from) {
 			all = append(all, b...)
