@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270109120949-32dc10e0afc2
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270109120949-32dc10e0afc2
+	github.com/fakekafka/fakekafka v0.0.0-20270109130846-025fdeae9aaf
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270109130846-025fdeae9aaf
 	github.com/moby/moby/api v1.57.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0
