@@ -22,9 +22,8 @@ func (s *search) excuseParking(res *result) {
 	if res.Failure == nil || res.Ending != inject.Finished || i < 0 {
 		return
 	}
-	namesDeadLetters := slices.ContainsFunc(s.Promises, func(p judge.Promise) bool { return p.DeadLetter != "" })
 	action := s.parkingAction(res)
-	if action == "" || namesDeadLetters || slices.ContainsFunc(res.Symptoms, isUnrelatedToParking) {
+	if action == "" || judge.NamesDeadLetters(s.Promises) || slices.ContainsFunc(res.Symptoms, isUnrelatedToParking) {
 		return
 	}
 	kind := res.Fired[i].Kind.Selectable()

@@ -39,7 +39,7 @@ func (o output) letters(topics []string) (all []promise.Letter) {
 func (r *Run) readOutput(all bool) output {
 	out, k := output{records: promise.Topics{}, inputs: promise.Topics{}, payloads: map[place][][]byte{}}, r.in.Cluster()
 	registry := core.Of(k).Registry()
-	all = all || slices.ContainsFunc(r.promises, func(p Promise) bool { return p.DeadLetter != "" })
+	all = all || NamesDeadLetters(r.promises)
 	for _, topic := range k.Topics() {
 		name, promised := topic.Name, slices.Contains(r.topics, topic.Name)
 		if !promised && (!all || len(r.promises) == 0 || topic.Internal || name == schemas.Topic) {

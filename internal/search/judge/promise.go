@@ -27,6 +27,11 @@ type Promise struct {
 	DeadLetter string
 }
 
+// NamesDeadLetters reports whether any of the promises has a dead-letter topic.
+func NamesDeadLetters(promises []Promise) bool {
+	return slices.ContainsFunc(promises, func(p Promise) bool { return p.DeadLetter != "" })
+}
+
 // deadLetters returns the dead-letter topics.
 func (p Promise) deadLetters() []string {
 	topics, _ := promise.DeadLetterTopics(p.DeadLetter) // Validate returns the error
