@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -17,24 +15,24 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
-	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/leftovers"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
-	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
 // App controls one instance of an application, which [Cluster.Go] or [Cluster.Exec] has started.
 // Messages call the instance a process. An App lasts across restarts, while a [Process] belongs to
 // one start, called an incarnation. The methods of App are safe for concurrent use.
 type App struct {
-	k        *Cluster
-	name     string
-	run      *func(context.Context, *Process) error // a pointer keeps App comparable
-	s        *supervisor.Supervisor
-	replica  replica
-	current  concurrent.Pointer[Process]
-	errors   atomic.Int64 // errors that the application has returned
-	restarts atomic.Int64 // calls of Restart
+	k         *Cluster
+	name      string
+	isChild   bool                                   // it is from Exec
+	run       *func(context.Context, *Process) error // a pointer keeps App comparable
+	s         *supervisor.Supervisor
+	replica   replica
+	current   concurrent.Pointer[Process]
+	fatalStop atomic.Value // a string; see noteFatalStop
+	errors    atomic.Int64 // errors that the application has returned
+	restarts  atomic.Int64 // calls of Restart
 
 	endedWaits  atomic.Bool // it has failed the test, and ended its Await calls
 	exitAwaited atomic.Bool // Exited has passed since the test's last Restart
@@ -66,54 +64,13 @@ func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) erro
 	return k.supervise("Go", name, run, invalid)
 }
 
-// Exec is [Cluster.Go] for a child process. command returns a new, unstarted command for each
-// incarnation. Its environment also gets KAFKA_BOOTSTRAP_SERVERS, the incarnation's addresses
-// separated by commas, and SCHEMA_REGISTRY_URL if the cluster has a schema registry. A nonzero
-// exit status is an error, unless the signal to stop has caused it. The error includes the end of the
-// output, unless the command sets Stdout and Stderr.
-//
-// An incarnation lasts until the child's whole process group has exited, so the child may be a
-// start script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the
-// child and the death of the test binary. Canceling the context of [exec.CommandContext] stops the
-// application too, in place of the command's Cancel. Exec does not work with [InMemoryNetwork] or
-// the build tag faketime.
-//
-// On Windows, Stop sends a console break, which Go reports as [os.Interrupt]. It kills the group
-// 2 s later, or at once if the test shares no console with it. That kill does not fail the test.
-func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
-	k.helper.Helper()
-	var invalid error
-	switch {
-	case command == nil:
-		invalid = errors.New("the function is nil")
-	case faketime.Enabled:
-		invalid = errors.New("a child process cannot share the clock of the build tag faketime; use Go, or run this test without the tag")
-		if k.tb != nil { // each later wait would fail too
-			k.tb.Fatalf("fakekafka: Exec(%q): %v", name, invalid)
-		}
-	case k.InMemory():
-		invalid = errors.New("a child process cannot reach an in-memory network; use Start without InMemoryNetwork(), and no Bubble")
-	}
-	return k.supervise("Exec", name, func(ctx context.Context, p *Process) error {
-		cmd := command(p)
-		if cmd != nil {
-			cmd.Env = append(cmd.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+strings.Join(p.Addrs(), ","))
-			if registry := k.core.Registry(); registry != nil {
-				cmd.Env = append(cmd.Env, schemas.URLVariable+"="+registry.URL(p))
-			}
-		}
-		defer p.logUnknownStatus()
-		return p.in.RunCommand(ctx, cmd)
-	}, invalid)
-}
-
 func (k *Cluster) supervise(call, name string, run func(context.Context, *Process) error, invalid error) *App {
 	k.helper.Helper()
 	k.skipIfReal(k.tb)
 	if name == "" {
 		invalid = errors.New("the name is empty")
 	}
-	a := &App{k: k, name: name, run: &run}
+	a := &App{k: k, name: name, isChild: call == "Exec", run: &run}
 	test := k.core.TestContext(nil) // a cleanup can start a process too
 	a.s = supervisor.New(supervisor.Config{
 		StopLimit:   k.core.Options.WaitLimit,
@@ -223,6 +180,9 @@ func (a *App) note(kind supervisor.EventKind, event string, err error) {
 		}
 	}
 	if kind != supervisor.Info {
+		if fatalStop := a.noteFatalStop(); fatalStop != "" && kind == supervisor.NormalEnd {
+			event = "was ended by " + fatalStop
+		}
 		a.Process().link.RecordEnd(event, kind == supervisor.AbnormalEnd)
 		return
 	}
@@ -242,6 +202,9 @@ func (a *App) fail(err error) {
 	if o := k.core.Options; o.Harness != nil || o.Search != nil {
 		failure := &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
 		err = symptom.Attach(err, symptom.Symptom{Detail: failure})
+	}
+	if clause := a.unconnected(); clause != "" && errors.As(err, new(supervisor.RestartableError)) {
+		err = fmt.Errorf("%w\n    %s", err, clause)
 	}
 	if advice := k.adviceOnError(err); advice != "" {
 		err = fmt.Errorf("%w\n    %s", err, advice)

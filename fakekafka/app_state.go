@@ -3,12 +3,16 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file describes processes for failure messages.
@@ -38,6 +42,10 @@ func (a *App) state() diagnose.Process {
 	}
 	s.Incarnation, s.Address = p.Incarnation(), p.Bootstrap()
 	s.Connected, s.Crashed = p.link.HasConnected(), p.in.Crashed()
+	s.Unconnected = a.unconnected()
+	if s.FatalStop, _ = a.fatalStop.Load().(string); s.FatalStop != "" && runtime.GOOS != "windows" && a.k.audience() == audience.Go {
+		s.StopAdvice = "; if it handles another signal, choose that with StopSignal"
+	}
 	if s.Failures == 0 { // otherwise a cause has the count
 		s.State.Restarts = s.Incarnation - 1
 	}
@@ -50,6 +58,35 @@ func (a *App) state() diagnose.Process {
 		s.State.Label = p.in.Label
 	}
 	return s
+}
+
+// noteFatalStop is called at the end of an incarnation. If the signal to stop has killed its child, it
+// records and returns the signal and the exit status. A child that has left its groups has handled the
+// signal, even if it has then raised it again.
+func (a *App) noteFatalStop() string {
+	p := a.Process()
+	stop := p.in.FatalStop()
+	if stop.Text == "" || a.cleaningUp.Load() {
+		return ""
+	}
+	if m := p.link.Membership(); m != process.Abandoned && (m != process.Unknown || !stop.IsCertain) {
+		return ""
+	}
+	a.fatalStop.Store(stop.Text)
+	return stop.Text
+}
+
+// unconnected says where a child that has never connected could have found its address, or returns "".
+func (a *App) unconnected() string {
+	p := a.Process()
+	if p == nil || p.link.HasEverConnected() {
+		return ""
+	}
+	places, ok := p.addressIn.Load().([]string)
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf("it has not connected to its address %s, which its command has in %s", p.Bootstrap(), textfmt.JoinFirst(places, textfmt.MaxItems))
 }
 
 // describe returns the lines about the application's present state.

@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -35,10 +34,6 @@ func (g *Group) RequireLeft(tb testing.TB, name string) {
 	got, hints := g.k.diagnose().Group(g.id).NotLeft(name, g.k.Name(name))
 	if got == "" {
 		return
-	}
-	if a := g.k.apps.named(name); a != nil && a.Process() != nil && a.Process().in.FatalStop() != "" {
-		hints = slices.Insert(hints, 0, fmt.Sprintf("process %q was ended by %s; it must handle that signal, and close its consumer before it exits",
-			name, a.Process().in.FatalStop()))
 	}
 	fatalIfError(tb, g.wrapError(fmt.Errorf("wanted %s to have left; got: %s", display.Name(name), got), hints...))
 }

@@ -16,6 +16,7 @@ type Process struct {
 	in   *supervisor.Incarnation
 	link *process.Link
 
+	addressIn atomic.Value // the result of placesOf for its command, if it has one
 	lateDials atomic.Int64 // by franz-go and kafka-go, after the incarnation has ended
 }
 

@@ -42,6 +42,7 @@ func (a *App) replicate() string {
 		return ""
 	}
 	second := a.k.supervise("Go", a.name+".2", *a.run, nil)
+	_ = second.s.SetStopSignal(a.s.StopSignal()) // it is valid
 	second.replica.mu.Lock()
 	second.replica.closed = true
 	second.replica.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/run/cputime"
+	"github.com/fakekafka/fakekafka/internal/run/gobuild"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
@@ -61,9 +62,9 @@ func (s *suite) probe() bool {
 			b.interrupt("the service has stalled")
 		}
 	}}
-	_, cpuBefore := cputime.Used()
+	cpuBefore := childrensCPU()
 	o := s.onCluster(s.ctx, s.t, first, false)
-	_, cpu := cputime.Used()
+	cpu := childrensCPU()
 	if probed != nil {
 		s.known = s.known.with(probed)
 		s.known.stopFails = probed.isStopped["a"] && o.has(verdict.Other)
@@ -106,6 +107,13 @@ func (s *suite) probeInvalid(probe subtest) {
 	s.print(s.t, probe, s.onCluster(s.ctx, s.t, probe, false))
 }
 
+// childrensCPU returns the CPU time of the child processes that have ended, except the compiler's.
+func childrensCPU() time.Duration {
+	_, all := cputime.Used()
+	_, compiler := gobuild.Spent()
+	return max(all-compiler, 0) // some systems do not report all
+}
+
 // setPace sets the profile and the limits. cpu is the time that the probe's child processes have
 // used.
 func (s *suite) setPace(p profile, cpu time.Duration) {
@@ -138,11 +146,12 @@ func (p *profile) measureStart(b *testbed) {
 	_, p.partitions = b.input.Round()
 	b.commitFirstOffsets()
 	b.sendOne()
-	p.startup = timed(func() {
-		b.event("one instance had started, and nothing was disturbed")
-		b.start("a")
-		b.awaitResults()
-	})
+	b.event("one instance had started, and nothing was disturbed")
+	// Only the first call of Start has to compile a program.
+	builtBefore, _ := gobuild.Spent()
+	start := timed(func() { b.start("a") })
+	built, _ := gobuild.Spent()
+	p.startup = max(start-(built-builtBefore), 0) + timed(b.awaitResults)
 	p.latency = p.startup
 	round, _ := b.input.Round()
 	p.batch = max(2*round, minBacklog)

@@ -75,6 +75,13 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 // HasConnected reports whether a client has ever connected to the incarnation's addresses.
 func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 
+// HasEverConnected is HasConnected for this and all earlier incarnations.
+func (l *Link) HasEverConnected() bool {
+	l.reg.mu.Lock()
+	defer l.reg.mu.Unlock()
+	return l.connectedBefore || l.HasConnected()
+}
+
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
 	l.reg.mu.Lock()

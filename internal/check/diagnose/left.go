@@ -125,13 +125,13 @@ func latestMemberships(events []groups.Event, name, process string) (latest map[
 // staysByDesign explains a member that is not meant to leave.
 func (g Group) staysByDesign(s groups.State, instance string) []string {
 	switch {
+	case !groupstate.StaysAtClose(s, instance):
+		return nil
 	case instance != "":
 		return []string{fmt.Sprintf("it is a static member, with group.instance.id %q; such a member stays in the group when its client closes, "+
 			"so that it keeps its partitions during a restart", display.Bounded(instance))}
-	case s.Protocol == groupstate.Classic && groupstate.IsStreams(s):
-		return []string{"Kafka Streams stays in a classic group when it closes, unless its CloseOptions say to leave"}
 	}
-	return nil
+	return []string{"Kafka Streams stays in a classic group when it closes, unless its CloseOptions say to leave"}
 }
 
 // formerMembers lists the client IDs that have joined a group.

@@ -135,6 +135,7 @@ func (g groupFacts) describeSilent(members []groups.MemberState, expiryHelps boo
 		text := fmt.Sprintf(silence+"; its session expires in %s of broker time", g.label(m), left.Round(time.Millisecond))
 		switch {
 		case !expiryHelps:
+		case g.wasKilledByStop(m): // a skip of time would hide the missing handler
 		case g.lastFastForward.After(m.LastHeartbeat):
 			text += g.Broker.Audience.Pick("; FastForward must skip that much more", "; fast-forward the clock by that much more")
 		default:
@@ -143,4 +144,17 @@ func (g groupFacts) describeSilent(members []groups.MemberState, expiryHelps boo
 		hints = append(hints, text)
 	}
 	return hints
+}
+
+// wasKilledByStop reports whether FatalStops explains why a member has not left.
+func (g groupFacts) wasKilledByStop(m groups.MemberState) bool {
+	if groupstate.StaysAtClose(g.state, m.InstanceID) {
+		return false
+	}
+	// The members of a program with a fixed address belong to no process.
+	end := g.Broker.Processes.EndOf(g.id, m.ID)
+	return slices.ContainsFunc(g.Processes, func(p Process) bool {
+		isOwner := end != nil && !end.Crashed && end.Process == p.State.FullName
+		return p.FatalStop != "" && (isOwner || (end == nil && p.Unconnected != ""))
+	})
 }

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/check/instances"
@@ -18,6 +19,11 @@ type Process struct {
 	Shared    bool // it belongs to the cluster of the scope
 	EndsWaits bool // its failure has failed the test
 	Running   bool // it runs or is about to be restarted
+	// FatalStop is the signal and the exit status of the latest stop that has killed its child, or "".
+	FatalStop  string
+	StopAdvice string // a clause that follows the line about FatalStop
+	// Unconnected is a clause about the address of a child that has never connected, or "".
+	Unconnected string
 
 	// These fields describe its latest incarnation.
 	Incarnation int
@@ -34,7 +40,8 @@ func Ends(all []Process) Cause {
 			failed = append(failed, p.DescribeFailures())
 		}
 		if p.IsFinished && !p.Shared {
-			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running", p.Name, textfmt.Times(p.Finishes)))
+			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running%s",
+				p.Name, textfmt.Times(p.Finishes), p.unconnectedClause()))
 		}
 	}
 	return Certain.Of("processes", append(failed, finished...)...)
@@ -46,7 +53,35 @@ func (p Process) DescribeFailures() string {
 	if p.Shared {
 		who += " of the shared cluster"
 	}
-	return fmt.Sprintf("%s has failed %s, %s: %s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure))
+	return fmt.Sprintf("%s has failed %s, %s: %s%s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure), p.unconnectedClause())
+}
+
+func (p Process) unconnectedClause() string {
+	if p.Unconnected == "" {
+		return ""
+	}
+	return "; " + p.Unconnected
+}
+
+// FatalStops returns a line for each process whose stop has killed it. Such a process has neither
+// flushed, committed nor left its groups, which can fail any later check.
+func FatalStops(all []Process) (lines []string) {
+	for _, p := range all {
+		if p.FatalStop != "" {
+			lines = append(lines, fmt.Sprintf("process %q was ended by %s; it must handle that signal, and close its clients before it exits%s",
+				p.Name, p.FatalStop, p.StopAdvice))
+		}
+	}
+	return lines
+}
+
+// fatalStops returns the lines of FatalStops that concern a wait.
+func (c Cluster) fatalStops(w Wait) Cause {
+	all := c.Processes
+	if w.Process != "" {
+		all = slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.State.FullName != w.Process })
+	}
+	return Certain.Of("processes", FatalStops(all)...)
 }
 
 // absentProcesses lists the processes that have not connected, or are down. It omits those
@@ -67,6 +102,8 @@ func (c Cluster) absentProcesses() []Cause {
 		case !p.Running:
 			down = append(down, who+" was stopped and not started again")
 		case p.Connected:
+		case p.Unconnected != "":
+			unconnected = append(unconnected, who+strings.TrimPrefix(p.Unconnected, "it"))
 		case p.Incarnation > 1:
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected since its restart: its address is now %s, and the earlier one refuses connections", who, p.Address))
 		case c.InMemory:

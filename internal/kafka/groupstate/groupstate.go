@@ -81,3 +81,8 @@ func within(a, b map[string][]int32) bool {
 
 // IsStreams reports whether the group belongs to a Kafka Streams application.
 func IsStreams(s model.State) bool { return s.Protocol == Streams || s.Assignor == "stream" }
+
+// StaysAtClose reports whether a member with this instance ID is not meant to leave when its client closes.
+func StaysAtClose(s model.State, instance string) bool {
+	return instance != "" || (s.Protocol == Classic && IsStreams(s))
+}

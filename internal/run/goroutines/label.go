@@ -35,9 +35,14 @@ func (l Label) Apply(ctx context.Context) context.Context {
 }
 
 // MarksCaller reports whether the calling goroutine has the label.
-func (l Label) MarksCaller() bool {
+func (l Label) MarksCaller() bool { return callersLabel() == l.value() }
+
+// CallerHasLabel reports whether the calling goroutine has any Label.
+func CallerHasLabel() bool { return callersLabel() != "" }
+
+func callersLabel() string {
 	value, _ := pprof.Label(callersLabels{context.Background()}, labelKey)
-	return value == l.value()
+	return value
 }
 
 // callersLabels is a context with the profiler labels of the calling goroutine. Package pprof reads

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"sync"
@@ -25,6 +26,7 @@ type child struct {
 	group *group // nil after it has exited
 	state stopState
 	grace *time.Timer // may be nil
+	sent  os.Signal   // nil until it is asked
 
 	hadOthers bool // the group had other processes when it was asked to stop
 	outlived  bool // other processes were still running when the child had exited
@@ -33,11 +35,11 @@ type child struct {
 // terminate asks the group to stop. Where a program may ignore that, it kills the group after a
 // grace period, or at once if the request cannot be delivered.
 func (c *child) terminate() {
-	isStrict := c.cfg.errorsFail()
+	isStrict, signal := c.cfg.errorsFail(), c.cfg.stopSignal()
 	c.mu.Lock()
 	c.hadOthers = isStrict && c.group != nil && c.group.hasOthers()
-	if c.group != nil && c.state == notAsked && c.group.terminate() {
-		c.state = asked
+	if c.group != nil && c.state == notAsked && c.group.terminate(signal) {
+		c.state, c.sent = asked, signal
 		if grace := c.cfg.stopGrace; grace > 0 {
 			c.grace = time.AfterFunc(grace, func() { c.killBecause(fmt.Sprintf("it did not exit within %s of the console break", grace)) })
 		}
@@ -85,10 +87,25 @@ func (c *child) awaitGroup(exit *os.ProcessState) stopState {
 	if c.grace != nil {
 		c.grace.Stop()
 	}
-	if c.state == asked && !g.diedOfRequest(exit) {
+	if c.state == asked && !g.diedOfRequest(exit, c.sent) {
 		c.state = handled
 	}
 	return c.state
+}
+
+// signal returns the signal that has asked the group to stop, or would have.
+func (c *child) signal() os.Signal {
+	chosen := c.cfg.stopSignal()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return cmp.Or(c.sent, chosen)
+}
+
+// hasWorkers reports whether the child is known to have run other processes. Call it after awaitGroup.
+func (c *child) hasWorkers() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.hadOthers || c.outlived
 }
 
 // unknownStatus says why the child's exit status may not be that of its worker, or returns "".

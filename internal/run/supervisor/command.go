@@ -29,6 +29,9 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if cmd == nil {
 		return startError{errNilCommand}
 	}
+	if cmd.Err != nil {
+		return startError{cmd.Err}
+	}
 	if in.hasChild.Store(true); in.Crashed() {
 		return nil
 	}
@@ -69,11 +72,17 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	reached := c.awaitGroup(cmd.ProcessState)
 	in.handledStop.Store(reached == handled)
 	if reached == asked {
-		in.diedOfStop.Store(fmt.Sprintf("%s (%s)", stopSignal, cmd.ProcessState))
+		in.diedOfStop.Store(FatalStop{
+			Text:      fmt.Sprintf("%s (%s)", signalName(c.signal()), cmd.ProcessState),
+			IsCertain: !c.hasWorkers() && !reportsSignal(cmd.ProcessState),
+		})
 	}
 	killedByStop := reached == killed && !failed
-	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
+	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState, c.signal()))
 	streams.finish()
+	if race := in.output.race(cmd); race != nil {
+		return race
+	}
 	if err != nil && !stopped {
 		return in.output.explain(err)
 	}
@@ -100,11 +109,18 @@ func (in *Incarnation) stopByContext() {
 // returns "". Only the caller of RunCommand may call it.
 func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
 
-// FatalStop names the request to stop and the exit status, if that request has ended the
-// incarnation's child instead of being handled. Otherwise it returns "".
-func (in *Incarnation) FatalStop() string {
-	text, _ := in.diedOfStop.Load().(string)
-	return text
+// FatalStop describes a request to stop that has ended a child instead of being handled.
+type FatalStop struct {
+	Text string // the signal and the exit status
+	// IsCertain is false if a worker may have handled the request. A start script can die while its worker
+	// stops, and a JVM reports the signal in its status after its shutdown hooks too.
+	IsCertain bool
+}
+
+// FatalStop returns the zero value unless the request to stop has ended the incarnation's child.
+func (in *Incarnation) FatalStop() FatalStop {
+	stop, _ := in.diedOfStop.Load().(FatalStop)
+	return stop
 }
 
 // MissedStop reports whether the incarnation is a child on Windows that has not handled a request

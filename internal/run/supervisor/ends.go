@@ -67,24 +67,24 @@ func (s *Supervisor) handleResult(in *Incarnation, at situation) (restart bool) 
 	}
 	panicked := errors.As(err, new(*panicError))
 	summary := Summary(err)
-	cannotStart := errors.As(err, new(startError))
-	countsAtEnd := strict || panicked || cannotStart
+	isFinal := errors.As(err, new(startError)) || isRace(err) // no restart can help
+	countsAtEnd := strict || panicked || isFinal
 	if ending && !countsAtEnd {
 		s.cfg.Note(NormalEnd, "exited at the end of the test: "+summary, nil)
 		return false
 	}
-	s.noteFailure(err, strict || cannotStart)
+	s.noteFailure(err, strict || isFinal)
 	in.noteHandled() // the test's logger may call Err
-	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {
+	if failsTest := strict || isFinal || (panicked && !s.panicked.Swap(true)); failsTest {
 		s.cfg.Note(AbnormalEnd, "failed: "+summary, nil) // Fail prints the error
-		if !panicked && !cannotStart {
+		if !panicked && !isFinal {
 			err = RestartableError{err, in.inShutdown, isCancellation}
 		}
 		s.cfg.Fail(err)
 	} else {
 		s.cfg.Note(AbnormalEnd, "failed", err)
 	}
-	return !cannotStart && !strict
+	return !isFinal && !strict
 }
 
 // RestartableError is passed to Config.Fail for an error that counts only because of Config.ErrorsFail.

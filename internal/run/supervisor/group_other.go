@@ -17,14 +17,15 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 
 const stopGrace = 0
 
-func (g *group) terminate() bool                   { g.kill(); return true }
-func (*group) diedOfRequest(*os.ProcessState) bool { return true }
-func (g *group) kill()                             { _ = g.child.Kill() }
-func (*group) running() bool                       { return false }
-func (*group) hasOthers() bool                     { return false }
-func (*group) close()                              {}
+func (g *group) terminate(os.Signal) bool                     { g.kill(); return true }
+func (*group) diedOfRequest(*os.ProcessState, os.Signal) bool { return true }
+func (g *group) kill()                                        { _ = g.child.Kill() }
+func (*group) running() bool                                  { return false }
+func (*group) hasOthers() bool                                { return false }
+func (*group) close()                                         {}
 
-func terminated(*os.ProcessState) bool { return true }
+func terminated(*os.ProcessState, os.Signal) bool { return true }
+func reportsSignal(*os.ProcessState) bool         { return false }
 
-// stopSignal names the request to stop.
-const stopSignal = "a kill"
+// signalName names the request to stop.
+func signalName(os.Signal) string { return "a kill" }

@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // group is the process group of a child.
@@ -39,18 +41,20 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 	return g, nil
 }
 
-// stopGrace is 0, because a program that ignores SIGTERM is stuck.
+// stopGrace is 0, because a program that ignores the signal is stuck.
 const stopGrace = 0
 
 // terminate asks the group to stop, and reports whether it could.
-func (g *group) terminate() bool {
-	_ = syscall.Kill(-g.id, syscall.SIGTERM)
-	_ = syscall.Kill(-g.id, syscall.SIGCONT) // a suspended process cannot handle SIGTERM
+func (g *group) terminate(signal os.Signal) bool {
+	_ = syscall.Kill(-g.id, signal.(syscall.Signal))
+	_ = syscall.Kill(-g.id, syscall.SIGCONT) // a suspended process cannot handle a signal
 	return true
 }
 
 // diedOfRequest reports whether the request to stop ended a process that had no handler for it.
-func (*group) diedOfRequest(child *os.ProcessState) bool { return terminated(child) }
+func (*group) diedOfRequest(child *os.ProcessState, signal os.Signal) bool {
+	return terminated(child, signal)
+}
 
 func (g *group) kill() { _ = syscall.Kill(-g.id, syscall.SIGKILL) }
 
@@ -82,14 +86,20 @@ func startWatchdog() *watchdog {
 	return &watchdog{cmd, input}
 }
 
-// terminated reports whether SIGTERM ended the child. Shells and the JVM exit with 128+signal.
-func terminated(s *os.ProcessState) bool {
+// terminated reports whether a signal ended the child. Shells and the JVM exit with 128+signal.
+func terminated(s *os.ProcessState, signal os.Signal) bool {
 	if s == nil {
 		return false
 	}
 	status, ok := s.Sys().(syscall.WaitStatus)
-	return ok && (status.Signal() == syscall.SIGTERM || status.ExitStatus() == 128+int(syscall.SIGTERM))
+	return ok && (status.Signal() == signal || status.ExitStatus() == 128+int(signal.(syscall.Signal)))
 }
 
-// stopSignal names the request to stop.
-const stopSignal = "SIGTERM"
+// reportsSignal reports whether a child that was terminated has exited by itself, with 128+signal.
+func reportsSignal(s *os.ProcessState) bool { return s.Exited() }
+
+// signalName names the request to stop. It returns "" for an invalid signal.
+func signalName(signal os.Signal) string {
+	number, _ := signal.(syscall.Signal)
+	return unix.SignalName(number)
+}

@@ -87,8 +87,8 @@ func pin(pointer any) (unpin func()) {
 	return p.Unpin
 }
 
-// terminate sends a console break to the group, and reports whether it could.
-func (g *group) terminate() bool {
+// terminate sends a console break to the group, and reports whether it could. Windows has no other signal.
+func (g *group) terminate(os.Signal) bool {
 	members := g.members()
 	for _, pid := range members { // before the break, which may end them
 		if h, err := windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION, false, pid); err == nil {
@@ -100,7 +100,7 @@ func (g *group) terminate() bool {
 
 // diedOfRequest reports whether the default handler of the break has ended one of the processes.
 // The child's own status is not enough, because a script or a launcher may replace that of its worker.
-func (g *group) diedOfRequest(*os.ProcessState) bool {
+func (g *group) diedOfRequest(*os.ProcessState, os.Signal) bool {
 	return slices.ContainsFunc(g.reached, func(h windows.Handle) bool {
 		var code uint32
 		return windows.GetExitCodeProcess(h, &code) != nil || code == uint32(windows.STATUS_CONTROL_C_EXIT)
@@ -167,7 +167,10 @@ func (g *group) close() {
 }
 
 // terminated is always true, because scripts and launchers have no common status for a break.
-func terminated(*os.ProcessState) bool { return true }
+func terminated(*os.ProcessState, os.Signal) bool { return true }
 
-// stopSignal names the request to stop.
-const stopSignal = "the console break"
+// reportsSignal is always false, because diedOfRequest has seen the status of the default handler.
+func reportsSignal(*os.ProcessState) bool { return false }
+
+// signalName names the request to stop.
+func signalName(os.Signal) string { return "the console break" }

@@ -20,12 +20,14 @@ const maxTail = 2 << 10
 // its reason last.
 var panicLine = regexp.MustCompile(`^(panic: |fatal error: |Exception in thread "|thread '.*panicked at )`)
 
-// tail keeps the last maxTail bytes written to it, and the first line of the latest panic.
+// tail keeps the last maxTail bytes written to it, the first line of the latest panic, and the report
+// of the first data race.
 type tail struct {
-	mu    sync.Mutex
-	b     []byte
-	line  []byte // the start of the line that has not ended
-	panic string
+	mu     sync.Mutex
+	b      []byte
+	line   []byte // the start of the line that has not ended
+	panic  string
+	report raceReport
 }
 
 func (t *tail) String() string {
@@ -47,6 +49,7 @@ func (t *tail) Write(p []byte) (int, error) {
 		if panicLine.Match(t.line) {
 			t.panic = strings.TrimSpace(string(t.line))
 		}
+		t.report.addLine(bytes.TrimRight(t.line, "\r\n"))
 		t.line = t.line[:0]
 	}
 	return len(p), nil
@@ -76,11 +79,15 @@ func (e *exitError) Error() string {
 }
 func (e *exitError) Unwrap() error { return e.status }
 
-// PanicLine returns the first line of the panic in the output of a child that has failed, or "".
+// PanicLine returns the first line of the panic or the data race in the output of a child that has
+// failed, or "".
 func PanicLine(err error) string {
 	var exit *exitError
 	if errors.As(err, &exit) {
 		return exit.panic
+	}
+	if race, ok := errors.AsType[*raceError](err); ok && race.report != "" {
+		return raceHeading
 	}
 	return ""
 }
@@ -99,6 +106,8 @@ func IsGoPanic(err error) bool {
 func Summary(err error) string {
 	var exit *exitError
 	switch {
+	case isRace(err):
+		return raceFound
 	case !errors.As(err, &exit):
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return first

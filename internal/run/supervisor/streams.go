@@ -16,6 +16,9 @@ type streams struct {
 	outputs            sync.WaitGroup
 }
 
+// Observed is a writer for a command whose output the incarnation also reads, as it does without a writer.
+type Observed struct{ io.Writer }
+
 // connectStreams replaces the command's readers and writers with pipes, unless they are files.
 // An output without a writer goes to rest.
 func connectStreams(cmd *exec.Cmd, rest io.Writer) (*streams, error) {
@@ -28,12 +31,12 @@ func connectStreams(cmd *exec.Cmd, rest io.Writer) (*streams, error) {
 	}
 	// As in package exec, a shared writer gets one pipe, so that it is not called concurrently.
 	shared := reflect.ValueOf(cmd.Stdout).Comparable() && cmd.Stdout == cmd.Stderr
-	err := s.connectOutput(&cmd.Stdout)
+	err := s.connectOutput(&cmd.Stdout, rest)
 	if shared {
 		cmd.Stderr = cmd.Stdout
 	}
 	if err == nil {
-		err = s.connectOutput(&cmd.Stderr)
+		err = s.connectOutput(&cmd.Stderr, rest)
 	}
 	if err == nil {
 		err = s.connectInput(&cmd.Stdin)
@@ -46,10 +49,13 @@ func connectStreams(cmd *exec.Cmd, rest io.Writer) (*streams, error) {
 	return s, nil
 }
 
-func (s *streams) connectOutput(stream *io.Writer) error {
+func (s *streams) connectOutput(stream *io.Writer, observer io.Writer) error {
 	to := *stream
-	if _, ok := to.(*os.File); ok {
+	switch to.(type) {
+	case *os.File:
 		return nil
+	case *Observed:
+		to = io.MultiWriter(observer, to)
 	}
 	r, w, err := os.Pipe()
 	if err != nil {

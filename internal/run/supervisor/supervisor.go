@@ -7,8 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -67,7 +69,8 @@ type Config struct {
 	// Limit returns a context that ends when StopLimit has passed.
 	Limit func(time.Duration) (context.Context, context.CancelFunc)
 
-	stopGrace time.Duration // the constant of this name, except in tests
+	stopGrace  time.Duration // the constant of this name, except in tests
+	stopSignal func() os.Signal
 }
 
 func (c *Config) errorsFail() bool { return c.ErrorsFail != nil && c.ErrorsFail() }
@@ -97,6 +100,7 @@ type Supervisor struct {
 	mu        sync.Mutex
 	term      *term
 	current   *Incarnation
+	signal    os.Signal // that stops a child
 	err       error
 	ends      Ends
 	lingering []chan struct{} // closed when crashed functions return
@@ -130,9 +134,28 @@ const (
 // New returns a supervisor whose application is not running. Restart starts it.
 func New(cfg Config) *Supervisor {
 	cfg.stopGrace = stopGrace
-	s := &Supervisor{cfg: cfg, restarting: make(chan struct{}, 1), term: newTerm()}
+	s := &Supervisor{cfg: cfg, restarting: make(chan struct{}, 1), term: newTerm(), signal: syscall.SIGTERM}
+	s.cfg.stopSignal = s.StopSignal
 	close(s.term.done)
 	return s
+}
+
+// StopSignal returns the signal that asks a child to stop.
+func (s *Supervisor) StopSignal() os.Signal {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.signal
+}
+
+// SetStopSignal replaces SIGTERM as the signal that asks a child to stop.
+func (s *Supervisor) SetStopSignal(signal os.Signal) error {
+	if signal == nil || signalName(signal) == "" {
+		return fmt.Errorf("%v is not a signal of this system", signal)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.signal = signal
+	return nil
 }
 
 func newTerm() *term {
@@ -336,6 +359,11 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 			s.lingering = append(s.lingering, in.returned)
 			s.mu.Unlock()
 			s.cfg.Note(Info, fmt.Sprintf("incarnation %d is still running after its crash", in.Number), nil)
+		} else if isRace(in.err) { // it has happened before the crash
+			s.noteFailure(in.err, true)
+			in.noteHandled() // the test's logger may call Err
+			s.cfg.Fail(in.err)
+			return false
 		}
 		return true
 	}

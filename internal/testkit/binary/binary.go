@@ -2,14 +2,14 @@
 package binary
 
 import (
-	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/run/gobuild"
 )
 
 // packageDir is the directory of the package under test, read before a test can change it.
@@ -52,9 +52,9 @@ const sources = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
 {{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}
 {{end}}{{end}}`
 
-// build returns the cached executable of the main package in dir, which must accept -version.
+// build returns the cached executable of the main package in dir.
 func build(dir string) (string, error) {
-	files, _, err := goCommand(dir, "list", "-deps", "-f", sources)
+	files, err := gobuild.Go(dir, "list", "-deps", "-f", sources)
 	if err != nil {
 		return "", err
 	}
@@ -63,21 +63,8 @@ func build(dir string) (string, error) {
 			return "", err
 		}
 	}
-	// The first run adds the executable to the cache. The second runs it from there and prints its
-	// path; the go command retries while another process still has the file open for writing.
-	if _, _, err := goCommand(dir, "run", ".", "-version"); err != nil {
-		return "", err
-	}
-	_, trace, err := goCommand(dir, "run", "-x", ".", "-version")
-	if err != nil {
-		return "", err
-	}
-	for line := range strings.Lines(trace) {
-		if path, ok := strings.CutSuffix(strings.TrimSpace(line), " -version"); ok && filepath.IsAbs(path) {
-			return path, nil
-		}
-	}
-	return "", fmt.Errorf("go run did not use a cached executable; set FAKEKAFKA_BIN to a built one:\n%s", trace)
+	executable, err := gobuild.Build(dir)
+	return executable.Path, err
 }
 
 // dependOn makes file an input of the cached test result. The go command ignores a path that does
@@ -90,15 +77,4 @@ func dependOn(file string) error {
 	}
 	_, err := os.Stat(file) // on another volume, or packageDir contains a symbolic link
 	return err
-}
-
-func goCommand(dir string, args ...string) (stdout, stderr string, err error) {
-	var out, errOut bytes.Buffer
-	cmd := exec.Command("go", args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &errOut
-	cmd.Env = append(cmd.Environ(), "GOCACHEPROG=") // only the local cache keeps executables
-	if err := cmd.Run(); err != nil {
-		return "", "", fmt.Errorf("go %s: %w\n%s", args[0], err, &errOut)
-	}
-	return out.String(), errOut.String(), nil
 }

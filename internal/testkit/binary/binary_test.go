@@ -1,6 +1,7 @@
 package binary
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,12 +12,11 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-// The fixture is a repository with a small command, this package, and a nested module whose test
-// logs the command's output.
+// The fixture is a repository with a small command, and a nested module whose test logs
+// the command's output.
 func TestPathInNestedModule(t *testing.T) {
 	long.Only(t)
 	SkipWithoutGo(t)
-	t.Setenv("GOWORK", "off")
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	require.NoError(t, err)
 	write := func(name, text string) {
@@ -24,14 +24,15 @@ func TestPathInNestedModule(t *testing.T) {
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 	}
-	self, err := os.ReadFile("binary.go")
+	checkout, err := filepath.Abs("../../..")
 	require.NoError(t, err)
-	write("binary/binary.go", string(self))
-	write("go.mod", "module m\ngo 1.26\n")
+	write("go.mod", "module m\ngo 1.27.0\n")
 	write("cmd/fakekafka/main.go", `package main; import "m/lib"; func main() { println(lib.Word) }`)
 	write("lib/lib.go", `package lib; const Word = "first"`)
-	write("nested/go.mod", "module m/nested\ngo 1.26\nrequire m v0.0.0\nreplace m => ../\n")
-	write("nested/a_test.go", `package a; import ("m/binary"; "os/exec"; "testing")
+	write("nested/go.mod", "module github.com/fakekafka/fakekafka/nested\ngo 1.27.0\n")
+	write("go.work", fmt.Sprintf("go 1.27.0\nuse .\nuse ./nested\nuse %q\n", checkout))
+	t.Setenv("GOWORK", filepath.Join(root, "go.work"))
+	write("nested/a_test.go", `package a; import ("github.com/fakekafka/fakekafka/internal/testkit/binary"; "os/exec"; "testing")
 func Test(t *testing.T) { out, err := exec.Command(binary.Path(t)).CombinedOutput(); t.Log(string(out), err) }`)
 	test := func(bin string) string {
 		cmd := exec.Command("go", "test", "-v", ".")

@@ -1,0 +1,43 @@
+package process
+
+import (
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// Membership is what an incarnation that has ended has done with its group members.
+type Membership int
+
+// The values of Membership.
+const (
+	Unseen    Membership = iota // no client can be attributed to it
+	Unknown                     // it had clients, but no member that was meant to leave
+	Left                        // it has joined a group, and has no member now
+	Abandoned                   // a member that is meant to leave is still in its group
+)
+
+// Membership inspects the groups, so it must not run on the loop.
+func (l *Link) Membership() Membership {
+	reg := l.reg
+	members := reg.membersOf(l.owns, nil, func(string, model.MemberState) bool { return false })
+	abandons := false
+	reg.Loop.Inspect(func() {
+		for group, own := range members {
+			state, _ := reg.Groups.State(group)
+			for _, m := range own {
+				abandons = abandons || !groupstate.StaysAtClose(state, m.InstanceID)
+			}
+		}
+	})
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	switch {
+	case abandons:
+		return Abandoned
+	case len(members) == 0 && len(l.joined) > 0:
+		return Left
+	case l.HasConnected() || l.suspect != nil: // a program with a fixed address uses the cluster's
+		return Unknown
+	}
+	return Unseen
+}

@@ -1,0 +1,49 @@
+package gobuild
+
+import (
+	"flag"
+	"os"
+	"runtime/debug"
+	"strings"
+)
+
+// This file has what a program's build needs from the test binary, and from the go command that runs it.
+
+// TestFlags returns the flags of the test binary that also apply to the programs that it tests.
+func TestFlags() (flags []string) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil
+	}
+	for _, s := range info.Settings {
+		if s.Key == "-race" || s.Key == "-tags" {
+			flags = append(flags, s.Key+"="+s.Value)
+		}
+	}
+	return flags
+}
+
+// TestFlag returns the value of a flag of package testing, or "".
+func TestFlag(name string) string {
+	if f := flag.Lookup("test." + name); f != nil {
+		return f.Value.String()
+	}
+	return ""
+}
+
+// DisableTestCache keeps go test from caching the result of this test binary.
+//
+// A test could instead read the program's source, so that Go tracks it. But Go looks at such files only
+// after the test has ended, and would then accept an edit that was made meanwhile. It would also miss
+// the files and the variables that the program reads.
+//
+// Go caches a result only with a valid log of the test's inputs. This function removes the log's header.
+func DisableTestCache() error {
+	log := TestFlag("testlogfile")
+	if log == "" { // the go command has not asked for one
+		return nil
+	}
+	const beyondTheBuffer = 16 << 10
+	os.Getenv(strings.Repeat("_", beyondTheBuffer)) // its entry makes package testing write the header
+	return os.Truncate(log, 0)
+}

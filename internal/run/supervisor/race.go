@@ -1,0 +1,79 @@
+package supervisor
+
+import (
+	"errors"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// This file recognizes a data race in a child. It fails the test even after a crash, and a restart
+// does not excuse it.
+
+const (
+	raceVariable = "GORACE="
+	raceOptions  = " log_path=stderr halt_on_error=1 exitcode=66"
+	raceStatus   = 66
+
+	// A report begins with these two lines, and ends with the first.
+	raceBorder  = "=================="
+	raceHeading = "WARNING: DATA RACE"
+	maxRace     = 8 << 10 // bytes
+)
+
+// ExitAtRace makes a program that has the race detector report its first race and exit.
+func ExitAtRace(cmd *exec.Cmd) {
+	env, own := cmd.Environ(), ""
+	for _, v := range env {
+		if value, ok := strings.CutPrefix(v, raceVariable); ok {
+			own = " " + value
+		}
+	}
+	// By default, the detector delays each exit by a second. Later options override earlier ones.
+	cmd.Env = append(env, raceVariable+"atexit_sleep_ms=0"+own+raceOptions)
+}
+
+// raceReport collects the first report in the lines of a child.
+type raceReport struct {
+	followsBorder, hasEnded bool
+	text                    []byte
+}
+
+func (r *raceReport) addLine(line []byte) {
+	isBorder := strings.HasSuffix(string(line), raceBorder) // the child may not have ended its own line
+	switch {
+	case r.hasEnded:
+	case r.text != nil && (isBorder || len(r.text) > maxRace):
+		r.hasEnded = true
+	case r.text != nil, r.followsBorder && string(line) == raceHeading:
+		r.text = append(append(r.text, line...), '\n')
+	}
+	r.followsBorder = isBorder
+}
+
+const raceFound = "the race detector has found a data race"
+
+// raceError is the result of a child that has had a data race.
+type raceError struct{ report string }
+
+func (e *raceError) Error() string {
+	if e.report == "" {
+		return raceFound + "; its report went to the command's Stderr"
+	}
+	return raceFound + ":\n" + e.report
+}
+
+func isRace(err error) bool { return errors.As(err, new(*raceError)) }
+
+// race returns the error for a command that has ended after a data race, or nil.
+func (t *tail) race(cmd *exec.Cmd) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	exitsAtRace := slices.ContainsFunc(cmd.Env, func(v string) bool {
+		return strings.HasPrefix(v, raceVariable) && strings.HasSuffix(v, raceOptions)
+	})
+	if t.report.text != nil || (exitsAtRace && cmd.ProcessState.ExitCode() == raceStatus) {
+		return &raceError{strings.TrimSpace(string(t.report.text))}
+	}
+	return nil
+}
