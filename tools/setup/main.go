@@ -4,8 +4,9 @@
 //
 //	go run third_party/fakekafka/tools/setup/main.go
 //
-// It changes nothing outside kafkatest, and overwrites no file. If kafkatest/go.mod exists, it
-// updates the replace lines there. docs/install.md has the details.
+// If a package main uses a Kafka client, it also writes a test of that program. It changes nothing
+// outside kafkatest, and overwrites no file. If kafkatest/go.mod exists, it updates the replace lines
+// there, and adds the test of a program if there is none. docs/install.md has the details.
 package main
 
 // The go command builds this file in the user's module, with the toolchain that this module
@@ -102,8 +103,9 @@ func launch(ctx context.Context, checkout string, args []string, stdout, stderr 
 
 	build := interruptible(ctx, "go", "build", "-o", program, commandPackage)
 	build.Dir = checkout
-	// An empty GOFLAGS would not override the value from "go env -w".
-	build.Env = append(build.Environ(), "GOWORK=off", "GOFLAGS=-mod=readonly -buildvcs=false")
+	// An empty GOFLAGS would not override the value from "go env -w". An interrupted build leaves its
+	// work folder in GOTMPDIR.
+	build.Env = append(build.Environ(), "GOWORK=off", "GOFLAGS=-mod=readonly -buildvcs=false", "GOTMPDIR="+filepath.Dir(program))
 	if text, err := build.CombinedOutput(); err != nil {
 		return fail(stderr, fmt.Errorf("go build in %s: %w\n%s", checkout, err, bytes.TrimSpace(text)))
 	}

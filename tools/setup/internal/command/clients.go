@@ -11,24 +11,27 @@ import (
 
 // A client is a Kafka library that has a first test.
 type client struct {
-	name     string
-	module   string
-	adapter  string   // a folder of the checkout, or "" if the client has no adapter
-	test     string   // a file of the checkout
-	edits    []string // pairs of old and new text, which fit that file to the user's module
-	needsCgo bool
-	minMinor int // the test needs at least v1.N of the module; 0 if any version will do
+	name        string
+	module      string
+	folder      string   // of the package in that module that connects to Kafka
+	adapter     string   // a folder of the checkout, or "" if the client has no adapter
+	test        string   // a file of the checkout
+	edits       []string // pairs of old and new text, which fit that file to the user's module
+	needsCgo    bool
+	needsKafka3 bool // it may send request versions that Kafka 4 has removed
+	minMinor    int  // the test needs at least v1.N of the module; 0 if any version will do
 }
 
 // clients is in the order of preference.
 var clients = []client{
-	{name: "franz-go", module: "github.com/twmb/franz-go", adapter: "clients/kgotest", test: "examples/kafkatest/franzgo_test.go"},
+	{name: "franz-go", module: "github.com/twmb/franz-go", folder: "pkg/kgo", adapter: "clients/kgotest", test: "examples/kafkatest/franzgo_test.go"},
 	{name: "sarama", module: "github.com/IBM/sarama", adapter: "clients/saramatest", test: "examples/kafkatest/sarama_test.go"},
 	{name: "kafka-go", module: "github.com/segmentio/kafka-go", adapter: "clients/kafkagotest", test: "examples/kafkatest/kafkago_test.go"},
 	{
 		name: "Shopify/sarama", module: "github.com/Shopify/sarama", test: "clienttests/kafkatest/shopify_test.go",
-		edits:    []string{"//go:build long\n\n", ""},
-		minMinor: 19, // it added consumer groups
+		edits:       []string{"//go:build long\n\n", ""},
+		needsKafka3: true,
+		minMinor:    19, // it added consumer groups
 	},
 	confluentAt(confluentV2),
 	confluentAt("github.com/confluentinc/confluent-kafka-go"),
@@ -39,10 +42,11 @@ const confluentV2 = "github.com/confluentinc/confluent-kafka-go/v2"
 
 // confluentAt returns confluent-kafka-go under one of its module paths.
 func confluentAt(module string) client {
-	c := client{name: "confluent-kafka-go", module: module, test: "clienttests/kafkatest/confluent_test.go", needsCgo: true}
+	c := client{name: "confluent-kafka-go", module: module, folder: "kafka", test: "clienttests/kafkatest/confluent_test.go", needsCgo: true}
 	// With the constraint "cgo", go test would omit the user's test silently if cgo is disabled.
 	c.edits = []string{"//go:build long && cgo && ", "//go:build "}
 	if module != confluentV2 {
+		c.needsKafka3 = true
 		c.minMinor = 4 // it began to include librdkafka
 		c.edits = append(c.edits, confluentV2, module, "\tk := fakekafka.Start(t, ",
 			"\t// Kafka 4 removed request versions that confluent-kafka-go needs up to v1.7.\n"+

@@ -23,7 +23,8 @@ func (p *project) create(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	files := []file{test}
+	plan := p.planProgramTest(userTests{pkg: testFolder})
+	files := append([]file{test}, plan.files...)
 	folder := smallestPackage(p.module.dir)
 	if folder != "" {
 		files = append(files, file{"versions.go", fmt.Sprintf(versionsFile, path.Join(p.module.Module.Path, folder))})
@@ -68,6 +69,7 @@ func (p *project) create(out io.Writer) error {
 		fmt.Fprintf(out, "Setup cannot check the versions of the modules that your go.mod omits: %v\n", omittedErr)
 	}
 	p.reportGodebug(out, releaseOf(goMod))
+	plan.report(out)
 	return nil
 }
 

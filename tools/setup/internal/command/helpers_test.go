@@ -73,6 +73,7 @@ func stubCheckout(t *testing.T) tree {
 		"go.mod":           module("", "example.com/lib"),
 		"go.work":          "go 1.27.0\nuse .\n",
 		"fakekafka/k.go":   "package fakekafka",
+		"servicetest/s.go": `package servicetest; import _ "example.com/lib"`,
 		"realkafka/go.mod": module("/realkafka", franzGo),
 		"examples/go.mod":  module("/examples", franzGo),
 	}
@@ -101,7 +102,7 @@ func useProxy(t *testing.T) {
 	}
 	escape := strings.NewReplacer("IBM", "!i!b!m", "Shopify", "!shopify").Replace
 	for _, module := range modules {
-		contents := tree{"go.mod": "module " + module + "\ngo 1.16\n", "p.go": "package p", "kafka/p.go": "package kafka"}
+		contents := tree{"go.mod": "module " + module + "\ngo 1.16\n", "p.go": "package p", "kafka/p.go": "package kafka", "pkg/kgo/p.go": "package kgo"}
 		if module == "example.com/wrapper" {
 			contents["go.mod"] = "module " + module + "\nrequire (\nexample.com/lib v1.0.0\n" + sarama + " v1.0.0\n)\n"
 			contents["p.go"] = `package p; import (_ "example.com/lib"; _ "` + sarama + `")`

@@ -18,6 +18,7 @@ var (
 // A modFile is a go.mod or a go.work, as the flag -json of their edit commands prints it.
 type modFile struct {
 	Module  struct{ Path string }
+	Go      string
 	Require []requirement
 	Exclude []version
 	Replace []replacement

@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -46,7 +47,12 @@ func (p *project) printNextSteps(out io.Writer, needsTidy bool) {
 	fmt.Fprintln(out, "\t"+test)
 
 	recipe := strings.TrimPrefix(p.relative(filepath.Join(p.checkout, mainRecipe)), "../")
-	fmt.Fprintf(out, "\nTo test a consumer in package main, see %s.\n", recipe)
+	if slices.ContainsFunc(p.written, func(f file) bool { return f.name == programTestFile }) {
+		fmt.Fprintf(out, "\nThe tests in %s skip until you fill in the top of that file: the program's\n"+
+			"group, its topics, and how it gets the broker's address. See %s.\n", programTestPath, recipe)
+	} else {
+		fmt.Fprintf(out, "\nTo test a consumer in package main, see %s.\n", recipe)
+	}
 	fmt.Fprintln(out, `"go test ./..." in your module skips kafkatest, so give it its own step in CI.`)
 }
 

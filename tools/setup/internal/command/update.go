@@ -8,8 +8,18 @@ import (
 	"strings"
 )
 
-// update rewrites the replace lines of an existing test module, and reports whether any has changed.
+// update brings an existing test module up to date, and reports whether it needs go mod tidy.
 func (p *project) update(out io.Writer) (bool, error) {
+	changed, err := p.updateModFiles(out)
+	if err != nil {
+		return false, err
+	}
+	needsTidy, err := p.addProgramTest(out)
+	return changed || needsTidy, err
+}
+
+// updateModFiles rewrites the replace lines, and reports whether any has changed.
+func (p *project) updateModFiles(out io.Writer) (bool, error) {
 	name := filepath.Join(p.testDir, "go.mod")
 	if _, err := readModFile("mod", name); err != nil { // editReplaceLines needs a valid file
 		return false, err

@@ -2,12 +2,8 @@ package main
 
 import (
 	"fmt"
-	"go/build"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -22,8 +18,6 @@ package kafkatest
 
 import _ %q
 `
-
-var importable = regexp.MustCompile(`^[A-Za-z0-9][\w.+~-]*$`)
 
 // addOmittedRequirements adds the indirect requirements that a go.mod omits before Go 1.17.
 func (p *project) addOmittedRequirements() error {
@@ -92,18 +86,7 @@ func (p *project) raisedVersions(draft string, importsUserModule bool) ([]string
 // command counts too, because nothing compiles versions.go.
 func smallestPackage(dir string) string {
 	best, fewest := "", 0
-	// The function returns no error, because an unreadable folder is merely not a candidate.
-	_ = fs.WalkDir(os.DirFS(dir), ".", func(folder string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.IsDir() {
-			return nil
-		}
-		if folder != "." && !canHavePackages(dir, folder) {
-			return fs.SkipDir
-		}
-		pkg, err := build.ImportDir(filepath.Join(dir, folder), 0)
-		if err != nil || len(pkg.GoFiles)+len(pkg.CgoFiles) == 0 {
-			return nil
-		}
+	for folder, pkg := range packagesIn(dir) {
 		count := 0
 		for _, imported := range append(append(pkg.Imports, pkg.TestImports...), pkg.XTestImports...) {
 			if first, _, _ := strings.Cut(imported, "/"); strings.Contains(first, ".") {
@@ -114,16 +97,8 @@ func smallestPackage(dir string) string {
 			best, fewest = folder, count
 		}
 		if fewest == 0 {
-			return fs.SkipAll
+			break
 		}
-		return nil
-	})
+	}
 	return best
-}
-
-// canHavePackages reports whether the test module can import from a folder of the module in dir.
-func canHavePackages(dir, folder string) bool {
-	name := path.Base(folder)
-	isSpecial := folder == testFolder || slices.Contains([]string{"vendor", "testdata", "node_modules"}, name)
-	return !isSpecial && importable.MatchString(name) && !exists(filepath.Join(dir, folder, "go.mod"))
 }
