@@ -104,10 +104,11 @@ func IsGoPanic(err error) bool {
 
 // Summary returns the error of an incarnation in one line.
 func Summary(err error) string {
+	if race, ok := errors.AsType[*raceError](err); ok {
+		return race.summary()
+	}
 	var exit *exitError
 	switch {
-	case isRace(err):
-		return raceFound
 	case !errors.As(err, &exit):
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return first

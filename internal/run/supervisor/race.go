@@ -3,8 +3,12 @@ package supervisor
 import (
 	"errors"
 	"os/exec"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file recognizes a data race in a child. It fails the test even after a crash, and a restart
@@ -51,16 +55,39 @@ func (r *raceReport) addLine(line []byte) {
 	r.followsBorder = isBorder
 }
 
-const raceFound = "the race detector has found a data race"
-
 // raceError is the result of a child that has had a data race.
 type raceError struct{ report string }
 
 func (e *raceError) Error() string {
 	if e.report == "" {
-		return raceFound + "; its report went to the command's Stderr"
+		return e.summary()
 	}
-	return raceFound + ":\n" + e.report
+	return e.summary() + ":\n" + e.report
+}
+
+// raceFrame matches a function and its position in a stack of the report.
+var raceFrame = regexp.MustCompile(`(?m)^  (\S+)\n +(.+:\d+)`)
+
+// summary names the two accesses, which are the first two paragraphs of the report.
+func (e *raceError) summary() string {
+	const found = "the race detector has found a data race"
+	if e.report == "" {
+		return found + "; its report went to the command's Stderr"
+	}
+	var places []string
+	for paragraph := range strings.SplitSeq(e.report, "\n\n") {
+		frames := raceFrame.FindAllStringSubmatch(paragraph, -1)
+		isOutsideRuntime := func(frame []string) bool {
+			return !strings.HasPrefix(frame[1], "runtime.") && !strings.HasPrefix(frame[1], "internal/")
+		}
+		if i := slices.IndexFunc(frames, isOutsideRuntime); i >= 0 {
+			places = append(places, textfmt.LogLine(path.Base(frames[i][2])))
+		}
+		if len(places) == 2 {
+			return found + " between " + places[0] + " and " + places[1]
+		}
+	}
+	return found
 }
 
 func isRace(err error) bool { return errors.As(err, new(*raceError)) }

@@ -65,7 +65,7 @@ func (s stopAfterExit) Write(p []byte) (int, error) {
 }
 
 func TestStopAfterAFailureKeepsTheError(t *testing.T) {
-	in := newIncarnation(1, newTerm(), &Config{Ending: func() bool { return false }})
+	in := newIncarnation(1, newTerm(), &New(Config{Ending: func() bool { return false }}).cfg)
 	cmd := exec.Command("/bin/sh", "-c", "echo fatal; exit 3")
 	cmd.Stdout = stopAfterExit{in}
 	require.ErrorContains(t, in.RunCommand(in.running, cmd), "exit status 3")
