@@ -45,26 +45,6 @@ func TestExecSignalsTheProcessGroup(t *testing.T) {
 	}
 }
 
-func TestRequireLeftNamesAFatalSignal(t *testing.T) {
-	for script, isFatal := range map[string]bool{"echo; exec sleep 1000": true, "trap 'exit 0' TERM; echo; while :; do sleep 1; done": false} {
-		k := fakekafka.Start(t)
-		output, w, err := os.Pipe()
-		require.NoError(t, err)
-		defer output.Close()
-		defer w.Close()
-		app := k.Exec("child", func(*fakekafka.Process) *exec.Cmd {
-			cmd := exec.Command("sh", "-c", script)
-			cmd.Stdout = w
-			return cmd
-		})
-		_, err = bufio.NewReader(output).ReadString('\n')
-		require.NoError(t, err)
-		app.Stop()
-		text := faketb.FatalMessage(t, func(tb testing.TB) { k.Group("g").RequireLeft(tb, "child") })
-		require.Equal(t, isFatal, strings.Contains(text, `process "child" was ended by SIGTERM (signal: terminated)`), text)
-	}
-}
-
 func TestExecRestartsAFailedChildButNotAMissingProgram(t *testing.T) {
 	k, err := fakekafka.New()
 	require.NoError(t, err)

@@ -114,8 +114,12 @@ func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 	p.Whole, p.Log = b.evidence().Rounds()+b.k.Timeline(), b.t.Digest(p.Instance, report.LogLines)
 	if p.State == nil {
 		w := diagnose.Wait{For: diagnose.ProcessesOnly, Group: b.service.Group, Process: p.Instance, Unfinished: true}
-		_, _, state := b.diagnose(w).Explain(w)
+		cluster := b.diagnose(w)
+		_, _, state := cluster.Explain(w)
 		p.State = state.Lines()
+		if len(p.Message) == 0 { // the message of an assertion already has its causes
+			p.Facts = append(diagnose.FatalStops(cluster.Processes), p.Facts...)
+		}
 	}
 }
 

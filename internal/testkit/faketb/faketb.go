@@ -4,6 +4,7 @@ package faketb
 import (
 	"context"
 	"fmt"
+	"io"
 	"runtime"
 	"slices"
 	"strings"
@@ -108,6 +109,16 @@ func (tb *TB) Error(args ...any)                 { tb.record(&tb.errors, args) }
 func (tb *TB) Logf(format string, args ...any)   { tb.Log(fmt.Sprintf(format, args...)) }
 func (tb *TB) Errorf(format string, args ...any) { tb.Error(fmt.Sprintf(format, args...)) }
 func (tb *TB) Fatalf(format string, args ...any) { tb.Fatal(fmt.Sprintf(format, args...)) }
+
+// Output returns a writer whose writes are entries of Logs.
+func (tb *TB) Output() io.Writer { return output{tb} }
+
+type output struct{ tb *TB }
+
+func (o output) Write(p []byte) (int, error) {
+	o.tb.Log(string(p))
+	return len(p), nil
+}
 
 func (tb *TB) Failed() (failed bool) {
 	tb.locked(func() { failed = len(tb.errors) > 0 })
