@@ -41,13 +41,18 @@ func TestReadme(t *testing.T) {
 			dir := t.TempDir()
 			writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.27.0\n")
 			joinWorkspace(t, dir)
+			writeFile(t, dir, "cmd/billing/main.go", readText(t, "../../examples/programs/billing", "main.go"))
+			tests := 0
 			for _, file := range files {
-				writeFile(t, dir, file[1], strings.ReplaceAll(file[2], c.old, c.new))
+				if runsAProgram := strings.Contains(file[2], "fakekafka.Build("); !runsAProgram || !*virtualTime {
+					writeFile(t, dir, "kafkatest/"+file[1], strings.ReplaceAll(file[2], c.old, c.new))
+					tests++
+				}
 			}
-			out, err := goTestIn(t, dir, "-v", "-run", c.test)
+			out, err := goTestIn(t, dir, "-v", "-run", c.test, "./kafkatest")
 			if c.shown == "" {
 				require.NoError(t, err, out)
-				require.Equal(t, len(files), strings.Count(out, "\n--- PASS"), out)
+				require.Equal(t, tests, strings.Count(out, "\n--- PASS"), out)
 			} else {
 				require.Error(t, err, out)
 				require.True(t, showsOutput("…\n"+c.shown, out), "go test printed:\n%s\nwant:\n%s", out, c.shown)

@@ -1,61 +1,42 @@
-//go:build postgres
+//go:build postgres && !faketime
 
 package shapes
 
 import (
-	"context"
-	"database/sql"
 	"fmt"
-	"log"
-	"os"
 	"os/exec"
-	"os/signal"
-	"syscall"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
+	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
-func TestDepositsInAChild(t *testing.T) {
+func TestLedger(t *testing.T) {
 	t.Parallel()
+	ledger := fakekafka.Build(t, "../programs/ledger")
 	servicetest.Run(t, servicetest.Service{
 		Options: []fakekafka.Option{fakekafka.Topic("deposits", 4)},
-		Group:   "ledger", In: "deposits", Input: deposit,
+		Group:   "ledger", In: "deposits",
+		Input: func(i int) fakekafka.Record { return fakekafka.V(fmt.Sprint("d-", i)) },
 		Setup: func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
-			database, conn := pgtest.NewSchema(t, DepositsTable)
-			s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			database, db := newSchema(t, "CREATE TABLE deposits (id text PRIMARY KEY)")
+			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
 				return k.Exec(name, func(p *fakekafka.Process) *exec.Cmd {
-					cmd := exec.Command(binary)
-					cmd.Env = append(os.Environ(), "DEPOSITS_DATABASE="+proxied(t, p, database))
-					return cmd
+					proxied, err := database, error(nil)
+					if proxied.Host, err = external.Proxy(p, "db", database.Host); err != nil {
+						return &exec.Cmd{Err: err}
+					}
+					return ledger.Env("KAFKA_BROKER="+p.Bootstrap(), "DATABASE_URL="+proxied.String()).Command()
 				})
 			}
 			s.Stored = func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
-				return pgtest.Number(t, conn, "SELECT count(*) FROM deposits WHERE id = $1", fmt.Sprint("d-", i)), 1
+				if err := db.QueryRow("SELECT count(*) FROM deposits WHERE id = $1", fmt.Sprint("d-", i)).Scan(&got); err != nil {
+					t.Fatal(err)
+				}
+				return got, 1
 			}
 		},
 		ExactlyOnce: true,
 	})
-}
-
-// binary is the service's program. Here, that is the test binary, which saves a second build.
-var binary = os.Args[0]
-
-func TestMain(m *testing.M) {
-	database := os.Getenv("DEPOSITS_DATABASE")
-	if database == "" {
-		m.Run()
-		return
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	db, err := sql.Open("pgx", database)
-	if err == nil {
-		err = StoreDeposits(ctx, os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), db)
-	}
-	if err != nil {
-		log.Fatal(err)
-	}
 }

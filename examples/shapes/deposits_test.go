@@ -25,12 +25,13 @@ func TestDeposits(t *testing.T) {
 		Group:   "ledger", In: "deposits", Input: deposit,
 		Setup: func(t testing.TB, _ *fakekafka.Cluster, s *servicetest.Service) {
 			database, store := newSchema(t, DepositsTable)
-			s.Start = func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
-				return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
-					db, err := sql.Open("pgx", proxied(t, p, database))
-					if err != nil {
+			s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+				return k.Go(name, func(ctx context.Context, p *fakekafka.Process) (err error) {
+					proxied := database
+					if proxied.Host, err = external.Proxy(p, "db", database.Host); err != nil {
 						return err
 					}
+					db, _ := sql.Open("pgx", proxied.String())
 					defer db.Close()
 					return StoreDeposits(ctx, p.Bootstrap(), db)
 				})
@@ -50,16 +51,6 @@ func deposit(i int) fakekafka.Record {
 	return fakekafka.KV(fmt.Sprint("account-", i%6), fmt.Sprintf(`{"id":"d-%d","cents":100}`, i))
 }
 
-// proxied returns the URL through which one start of an instance reaches the database.
-func proxied(t testing.TB, p *fakekafka.Process, database url.URL) string {
-	host, err := external.Proxy(p, "db", database.Host)
-	if err != nil {
-		t.Error(err)
-	}
-	database.Host = host
-	return database.String()
-}
-
 // newSchema creates tables in a new schema, which is dropped when t ends.
 func newSchema(t testing.TB, tables string) (url.URL, *sql.DB) {
 	database, err := url.Parse(os.Getenv("POSTGRES_URL"))
@@ -68,16 +59,10 @@ func newSchema(t testing.TB, tables string) (url.URL, *sql.DB) {
 	}
 	schema := "test_" + rand.Text()
 	database.RawQuery = "sslmode=disable&search_path=" + schema // without TLS, the proxy can name statements
-	db, err := sql.Open("pgx", database.String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		db.Exec("DROP SCHEMA " + schema + " CASCADE")
-		db.Close()
-	})
+	db, _ := sql.Open("pgx", database.String())                 // Exec reports a bad URL
+	t.Cleanup(func() { db.Exec("DROP SCHEMA " + schema + " CASCADE"); db.Close() })
 	if _, err := db.Exec("CREATE SCHEMA " + schema + ";" + tables); err != nil {
-		t.Fatalf("creating a schema at POSTGRES_URL: %v", err)
+		t.Fatal(err)
 	}
 	return *database, db
 }

@@ -25,7 +25,9 @@ func TestClockWaitsForPostgres(t *testing.T) {
 	}).Process()
 	config, err := pgx.ParseConfig(database.String())
 	require.NoError(t, err)
-	throughProxy, err := sql.Open("pgx", proxied(t, p, database))
+	database.Host, err = external.Proxy(p, "db", database.Host)
+	require.NoError(t, err)
+	throughProxy, err := sql.Open("pgx", database.String())
 	require.NoError(t, err)
 
 	for name, db := range map[string]*sql.DB{"Proxy": throughProxy, "Connector": sql.OpenDB(external.Connector(p, "db", stdlib.GetConnector(*config)))} {

@@ -89,7 +89,7 @@ GO
 follow_page() { # PAGE FIRST_HEADING END_HEADING
   local line file='' tests=0
   # shellcheck disable=SC2016 # Markdown's backquotes
-  local named='`([a-z_/]+\.go)`:$' command='^    (git|go|mkdir|cd|cp|PROGRAM_COVERAGE=[^ ]+|\.\./[^ ]+) '
+  local named='`([a-z_/]+\.go)`:$' command='^    (git|go|mkdir|cd|cp|GOCOVERDIR=[^ ]+|\.\./[^ ]+) '
   while IFS= read -r line; do
     if [[ $line =~ $named ]]; then
       file=${BASH_REMATCH[1]}
@@ -146,7 +146,7 @@ check_test_module_route() {
   follow_setup
   cd kafkatest || exit
   echo "package kafkatest; import _ \"$project/internal/price\"" > internal_test.go
-  follow_page "$readme" 'Test your consumer' 'Run Kafka locally'
+  follow_page "$readme" 'Test a function' 'Run Kafka locally'
   (
     follow_page "$docs/tutorial.md" '1. Create a folder' '4. Search for a bug'
     go list -deps "$root/explore" > /dev/null # the tutorial imports it without another go mod tidy
@@ -159,33 +159,83 @@ check_test_module_route() {
   (
     cd kafkatest || exit
     require_like examples github.com/jackc/pgx/v5
-    follow_page "$docs/more-services.md" 'A database' 'A child process'
+    follow_page "$docs/more-services.md" 'A database' 'An HTTP sink'
   )
   check_users_unaffected
 }
 
-check_program_fails() { # EDIT TEST TEXT: with that sed command applied to the program, the test must print the text
-  sed "$1" "$tmp/program.go" > ../cmd/billing/main.go
-  if go test -count=1 -run "$2" > "$tmp/log" 2>&1; then die "$2 passes after $1"; fi
-  grep -qF "$3" "$tmp/log" || die "$2 does not fail with '$3': $(cat "$tmp/log")"
+check_program_fails() { # FILE EDIT TEST TEXT: after a pass, that sed command must make the test print the text
+  local test=(go test -run "$3" .) # with the package's name, Go would use its cache
+  quietly "${test[@]}"
+  grep -q '^ok' "$tmp/log" || die "$3 did not pass: $(cat "$tmp/log")"
+  cp "$1" "$tmp/original"
+  sed -i "$2" "$1"
+  if "${test[@]}" > "$tmp/log" 2>&1; then die "$3 passes after $2"; fi
+  grep -qF "$4" "$tmp/log" || die "$3 does not fail with '$4': $(cat "$tmp/log")"
+  cp "$tmp/original" "$1"
+}
+
+require_libraries() { # MODULE...: with the workspace's versions, they are not compiled again
+  local module
+  for module in twmb/franz-go/pkg/kmsg klauspost/compress pierrec/lz4/v4 "$@"; do require_like examples "github.com/$module"; done
+}
+
+fill_in() { # GROUP IN OUT [EDIT...]: completes the test that setup has written
+  local edit
+  sed -i -E "s/(programGroup =) \"\"/\1 \"$1\"/; s/(programIn +=) \"\"/\1 \"$2\"/; s/(programOut +=) \"\"/\1 \"$3\"/" program_test.go
+  for edit in 's/programGetsAddress = false/programGetsAddress = true/' "${@:4}"; do sed -i "$edit" program_test.go; done
 }
 
 check_package_main() {
-  local page=$tmp/package-main.md module message
-  # Another program on this machine may have Kafka's port.
-  sed "s/localhost:9092/127.92.$((RANDOM % 256)).1:29192/" "$docs/package-main.md" > "$page"
+  local -x GOFLAGS="$GOFLAGS -skip=/(Trickle|Out|Restart|Zombie|Writes|Faults|Input|NewGroup|Stop|Churn|Join|Idle)"
+  local page=$tmp/package-main.md address=127.92.$((RANDOM % 256)).1:29192 # another program may have Kafka's port
+  sed "s/localhost:9092/$address/" "$docs/package-main.md" > "$page"
   new_project
-  # With the versions of the test module, the client is not compiled again.
-  for module in twmb/franz-go{,/pkg/kmsg} klauspost/compress pierrec/lz4/v4; do require_like clients/kgotest "github.com/$module"; done
-  run "$(commands "$readme" 'git -c ' | grep -v ' test$')"
-  grep -qF third_party/fakekafka/docs/package-main.md "$tmp/log" || die "the setup command does not name the recipe"
-  follow_page "$page" 'The program' 'the end of the page'
-  grep -Eq "^$project/cmd/billing/main.go:.* [1-9][0-9]*\$" program.cover || die "the recipe measures no coverage"
-  cp ../cmd/billing/main.go "$tmp/program.go"
-  message=$(grep '^process "worker"' "$page")
-  check_program_fails 's/, syscall.SIGTERM/, syscall.SIGHUP/' TestProgram "$message"
-  check_program_fails 's/"due: "/"paid: "/' TestFixedAddress '"ada"="paid: 12.50"'
-  echo "the recipe for package main passes, and fails for a broken program"
+  rm -r cmd
+  require_libraries twmb/franz-go jackc/pgx/v5
+  run "$(commands "$readme" 'git -c ' | grep -v ' test$' | sed 's|URL|file://URL|')"
+  [ "$(git -C third_party/fakekafka rev-list --count HEAD)" = 1 ] || die "the submodule is not shallow"
+  grep -qF third_party/fakekafka/docs/package-main.md "$tmp/log" || die "the setup command does not name the page"
+  sed -i "s/localhost:9092/$address/" third_party/fakekafka/examples/programs/billing/main.go
+  follow_page "$page" 'Set up' 'the end of the page'
+  follow_page "$readme" 'Test a program' 'Test a function'
+  grep -Eq "^$project/cmd/billing/main.go:.* [1-9][0-9]*\$" program.cover || die "the page measures no coverage"
+  fill_in billing orders invoices
+  check_program_fails ../cmd/billing/main.go 's/, syscall.SIGTERM/, syscall.SIGHUP/' TestProgramRebalance "$(grep '^process "a"' "$page")"
+  check_program_fails ../cmd/billing/main.go 's/"due: "/"paid: "/' TestFixedAddress '"ada"="paid: 12.50"'
+  echo "the page for package main passes, and fails for a broken program"
+}
+
+# check_own_program changes to the test module of a project with a program from clienttests/programs.
+check_own_program() { # NAME FOLDER CLIENT FIRST_TEST GROUP IN OUT [EDIT...]
+  new_project
+  rm -r cmd billing.go
+  mkdir -p "$2"
+  cp "$tmp/clone/clienttests/programs/$1"/* "$2"
+  require_libraries "$3"
+  quietly go mod tidy
+  follow_setup "$4"
+  cd kafkatest || exit
+  quietly go test -v -run TestProgram
+  [ "$(grep -c '^--- SKIP' "$tmp/log")" = 3 ] || die "the tests of $1 run before they are filled in"
+  fill_in "${@:5}"
+  quietly go vet .
+  quietly go test -v -short -run TestProgram -skip '/(Trickle|Out|Zombie|Writes|Faults)'
+  [ "$(grep -c '^--- PASS' "$tmp/log")" = 3 ] || die "the tests of $1 did not run: $(cat "$tmp/log")"
+}
+
+check_own_programs() {
+  local command='^\t\treturn program.Env.*' input='{"id":%q}' os='s|^\t"os/exec"|"os"; &|'
+  check_own_program shipping cmd/shipping twmb/franz-go TestFranzGo shipping orders labels \
+    's/KAFKA_BROKER/SHIPPING_BROKERS/' "s/$input/"'{"id":%q,"country":"DE","grams":1}/'
+  check_program_fails ../cmd/shipping/carriers.json 's/{/[/' TestProgramRecord 'load carriers'
+  check_own_program alerts . IBM/sarama TestSarama alerts readings alerts "$os" \
+    "s/$command/"'return program.Command("-brokers", p.Bootstrap())/' "s/$input/%s 93.5/" 's|}) // add|}).StopSignal(os.Interrupt) //|'
+  check_program_fails ../main.go 's/session.MarkMessage(msg, "")//' TestProgramRecord 'its clients have sent no commit'
+  check_own_program scoring cmd/scoring segmentio/kafka-go TestKafkaGo scoring signups scores "$os"'; s|"strings"|&; "path/filepath"|' \
+    "/$command/d" '/For a file:/,/For a variable:/s|//\t||' "s/$input/"'{"user":%q,"email":"a@example.com"}/' \
+    's/{"brokers":\[%q\]/&,"group":"scoring","input_topic":"signups","output_topic":"scores"/'
+  echo "setup's tests pass for three programs, and fail after a change to a program"
 }
 
 check_main_module_route() { # HEADING
@@ -205,6 +255,7 @@ check_published() ( # needs the command in GOBIN
   check_setup_with_client kafkagotest github.com/segmentio/kafka-go{,} TestKafkaGo
   check_manual_route
   check_package_main
+  check_own_programs
   echo "go install and an importer's go mod tidy work after fakekafka run and after a test module"
   check_main_module_route 'Replace lines'
   check_user_fails install_command 'replace directives'
