@@ -79,6 +79,7 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		Fail:        a.fail,
 		Describe:    a.describe,
 		ErrorsFail:  k.errorsFail,
+		RacesFail:   k.tb != nil,
 		Closing:     k.isAborting,
 		SlowCleanup: a.logSlowCleanup,
 		Ending: func() bool {

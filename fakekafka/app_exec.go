@@ -19,7 +19,8 @@ import (
 // exit status is an error, unless the signal to stop has caused it. The error includes the end of the
 // output, unless the test sets Stdout and Stderr. [Build] provides the command of a Go program.
 //
-// A report of Go's race detector fails the test, even after a crash or with [RestartOnError].
+// A report of Go's race detector fails the test, even after a crash or with [RestartOnError]. If the test
+// sets Stderr, that needs a command from Build.
 //
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group, or the signal of [App.StopSignal]. Crash sends SIGKILL,

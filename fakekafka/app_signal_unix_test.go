@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,21 +29,23 @@ func TestFailureNamesAStopOnlyIfItHasKilledTheChild(t *testing.T) {
 		joins
 		joinsAsStatic
 		leaves
+		expires
 	)
 	for name, c := range map[string]struct {
 		script string
 		client client
 		want   string
 	}{
-		"no handler":                          {idles, joins, "SIGTERM (signal: terminated)"},
-		"no handler and no group":             {idles, connects, "SIGTERM (signal: terminated)"},
-		"no handler in a static member":       {idles, joinsAsStatic, "SIGTERM (signal: terminated)"},
-		"a JVM without a shutdown hook":       {"trap 'exit 143' TERM; " + idles, joins, "SIGTERM (exit status 143)"},
-		"a JVM with a static member":          {"trap 'exit 143' TERM; " + idles, joinsAsStatic, ""},
-		"a JVM without a group":               {"trap 'exit 143' TERM; " + idles, connects, ""},
-		"a handler that does not leave":       {"trap 'exit 0' TERM; " + idles, joins, ""},
-		"a handler that raises it again":      {idles, leaves, ""},
-		"a stop before the child has started": {idles, none, ""},
+		"no handler":                              {idles, joins, "SIGTERM (signal: terminated)"},
+		"no handler and no group":                 {idles, connects, "SIGTERM (signal: terminated)"},
+		"no handler in a static member":           {idles, joinsAsStatic, "SIGTERM (signal: terminated)"},
+		"no handler after its member has expired": {idles, expires, "SIGTERM (signal: terminated)"},
+		"a JVM without a shutdown hook":           {"trap 'exit 143' TERM; " + idles, joins, "SIGTERM (exit status 143)"},
+		"a JVM with a static member":              {"trap 'exit 143' TERM; " + idles, joinsAsStatic, ""},
+		"a JVM without a group":                   {"trap 'exit 143' TERM; " + idles, connects, ""},
+		"a handler that does not leave":           {"trap 'exit 0' TERM; " + idles, joins, ""},
+		"a handler that raises it again":          {idles, leaves, ""},
+		"a stop before the child has started":     {idles, none, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -66,11 +69,15 @@ func TestFailureNamesAStopOnlyIfItHasKilledTheChild(t *testing.T) {
 					require.Zero(t, conn.Do(heartbeat).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
 				}
 			}
+			if c.client == expires {
+				k.FastForward(time.Minute)
+			}
 			app.Stop()
 			texts := []string{timeoutMessage(t, stableWith(k.Group("g"), 2)), k.Timeline()}
 			if c.client != leaves {
 				texts = append(texts, faketb.FatalMessage(t, func(tb testing.TB) { k.Group("g").RequireLeft(tb, "child") }))
 			}
+			require.Contains(t, timeoutMessage(t, stableWith(k.Group("other"), 1)), "no client has asked for this group")
 			for _, text := range texts {
 				require.Equal(t, c.want != "", strings.Contains(text, "was ended by "+c.want), text)
 			}

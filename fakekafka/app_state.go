@@ -79,7 +79,7 @@ func (a *App) noteFatalStop() string {
 // unconnected says where a child that has never connected could have found its address, or returns "".
 func (a *App) unconnected() string {
 	p := a.Process()
-	if p == nil || p.link.HasEverConnected() {
+	if p == nil || !p.in.ChildHasStarted() || p.link.MayHaveConnected() {
 		return ""
 	}
 	places, ok := p.addressIn.Load().([]string)

@@ -33,6 +33,7 @@ func TestRaceInAProgramFailsTheTest(t *testing.T) {
 		"at the stop":             {when: "stop", want: report},
 		"before a crash":          {when: "start", crashes: true, want: report},
 		"long before a crash":     {when: "start", change: continues, crashes: true, want: report},
+		"before another failure":  {when: "start, then fail", change: continues, want: report + `.*then failed: exit status 3; .*no database`},
 		"with the user's options": {when: "start", env: "GORACE=exitcode=0 log_path=" + t.TempDir() + "/log", want: report},
 		"with the test's Stderr":  {when: "start", change: func(cmd *exec.Cmd) { cmd.Stderr = io.Discard }, want: "its report went to the command's Stderr"},
 	} {
@@ -67,4 +68,15 @@ func TestRaceInAProgramFailsTheTest(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestRaceWithoutATestCausesARestart(t *testing.T) {
+	needsGo(t)
+	racy := fk.Build(faketb.New(t), "testdata/programs/racy")
+	k, err := fk.New()
+	require.NoError(t, err)
+	defer k.Close()
+	app := k.Exec("worker", func(*fk.Process) *exec.Cmd { return racy.Command("start") })
+	require.Eventually(t, func() bool { return app.Process().Incarnation() > 1 }, time.Minute, time.Millisecond)
+	require.ErrorContains(t, app.Err(), "DATA RACE")
 }

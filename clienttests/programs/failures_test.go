@@ -129,4 +129,5 @@ func TestStopThatKillsAProgramWithAFixedAddress(t *testing.T) {
 	text := expired(t, func(ctx context.Context) error { return g.Stable(ctx, 1) })
 	require.Contains(t, text, `process "a" was ended by SIGTERM`)
 	require.NotContains(t, text, "FastForward")
+	require.NotContains(t, text, "has not connected")
 }

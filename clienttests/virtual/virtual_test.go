@@ -96,6 +96,7 @@ var cases = []struct {
 	{"suspended", "", 0, []string{`^PASS`}},
 
 	{"exec", "", 1, []string{`^--- FAIL.*\n +subjects_test.go.*Exec\("a"\).*faketime; use Go, or run this test without the tag\n.*seed.*\nFAIL`}},
+	{"build", "", 1, []string{`Build\("\."\): .*faketime; begin the test.s file with "//go:build !faketime"`}},
 	{"real cluster", "", 1, []string{`a real cluster .*faketime; remove the tag`}},
 	{"lossy service", "-test.v", 1, []string{`replay: CGO_ENABLED=0 \w+=\S+ go test -tags \S*faketime\S* -run`}},
 	{"lease", "", 1, []string{`the timers of the server at "127.0.0.2:\d+", .* stay in real time`}},

@@ -120,6 +120,7 @@ var subjects = map[string]func(*testing.T){
 		k.Exec("a", func(*fakekafka.Process) *exec.Cmd { return exec.Command("true") })
 		k.Group("g").AwaitStable(t, 1)
 	},
+	"build": func(t *testing.T) { fakekafka.Build(t, ".") },
 	"real cluster": func(t *testing.T) {
 		t.Setenv(realkafka.EnvBootstrap, fakekafka.Start(t).Bootstrap())
 		fakekafka.Start(t, realkafka.FromEnv(), fakekafka.ManualClock(time.Now())) // that option would skip the test

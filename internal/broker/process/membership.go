@@ -1,7 +1,10 @@
 package process
 
 import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
@@ -11,10 +14,29 @@ type Membership int
 // The values of Membership.
 const (
 	Unseen    Membership = iota // no client can be attributed to it
-	Unknown                     // it had clients, but no member that was meant to leave
-	Left                        // it has joined a group, and has no member now
+	Unknown                     // it had clients, but neither of the following applies
+	Left                        // it has left a group, and has no member now
 	Abandoned                   // a member that is meant to leave is still in its group
 )
+
+// noteLeave records a request with which a member of a process leaves its group for good.
+func noteLeave(r *transport.Request) {
+	const leaveEpoch = -1
+	leaves := false
+	switch req := r.Body.(type) {
+	case *kmsg.LeaveGroupRequest:
+		leaves = true
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		leaves = req.MemberEpoch == leaveEpoch
+	case *kmsg.ShareGroupHeartbeatRequest:
+		leaves = req.MemberEpoch == leaveEpoch
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		leaves = req.MemberEpoch == leaveEpoch
+	}
+	if leaves && r.Session.Owner != nil {
+		r.Session.Owner.Left.Store(true)
+	}
+}
 
 // Membership inspects the groups, so it must not run on the loop.
 func (l *Link) Membership() Membership {
@@ -34,7 +56,7 @@ func (l *Link) Membership() Membership {
 	switch {
 	case abandons:
 		return Abandoned
-	case len(members) == 0 && len(l.joined) > 0:
+	case len(members) == 0 && l.owner.Left.Load():
 		return Left
 	case l.HasConnected() || l.suspect != nil: // a program with a fixed address uses the cluster's
 		return Unknown

@@ -75,11 +75,12 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 // HasConnected reports whether a client has ever connected to the incarnation's addresses.
 func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 
-// HasEverConnected is HasConnected for this and all earlier incarnations.
-func (l *Link) HasEverConnected() bool {
+// MayHaveConnected reports whether this or an earlier incarnation has connected, or a consumer has used
+// the cluster's address since its start, as a program with a fixed address does.
+func (l *Link) MayHaveConnected() bool {
 	l.reg.mu.Lock()
 	defer l.reg.mu.Unlock()
-	return l.connectedBefore || l.HasConnected()
+	return l.connectedBefore || l.HasConnected() || l.suspect != nil
 }
 
 // Ended must be called when the application has stopped running.

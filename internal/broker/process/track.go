@@ -16,6 +16,7 @@ func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protoc
 		return nil, transport.NoResponse("the connection was cut before the request was handled")
 	}
 	noteWork(r)
+	noteLeave(r)
 	reg.noteOutsideFetch(r)
 	reg.noteJoin(r, nil)
 	resp, err := next(r)

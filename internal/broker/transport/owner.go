@@ -24,6 +24,8 @@ type Owner struct {
 	Working atomic.Bool
 	// Produced is set once the process has produced.
 	Produced atomic.Bool
+	// Left is set once a member of the process has asked to leave its group.
+	Left atomic.Bool
 	// IdledOut counts the connections that the brokers have closed after connections.max.idle.ms.
 	IdledOut atomic.Int64
 	// ToldToStop reports whether the test is stopping or restarting the process. It does not block.

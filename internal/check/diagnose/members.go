@@ -155,6 +155,6 @@ func (g groupFacts) wasKilledByStop(m groups.MemberState) bool {
 	end := g.Broker.Processes.EndOf(g.id, m.ID)
 	return slices.ContainsFunc(g.Processes, func(p Process) bool {
 		isOwner := end != nil && !end.Crashed && end.Process == p.State.FullName
-		return p.FatalStop != "" && (isOwner || (end == nil && p.Unconnected != ""))
+		return p.FatalStop != "" && (isOwner || (end == nil && !p.Connected))
 	})
 }

@@ -81,7 +81,7 @@ func (c Cluster) fatalStops(w Wait) Cause {
 	if w.Process != "" {
 		all = slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.State.FullName != w.Process })
 	}
-	return Certain.Of("processes", FatalStops(all)...)
+	return Possible.Of("processes", FatalStops(all)...)
 }
 
 // absentProcesses lists the processes that have not connected, or are down. It omits those

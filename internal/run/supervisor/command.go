@@ -80,11 +80,18 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState, c.signal()))
 	streams.finish()
-	if race := in.output.race(cmd); race != nil {
+	var failure error
+	if err != nil && !stopped {
+		failure = in.output.explain(err)
+	}
+	if race := in.output.race(cmd); race != nil && in.cfg.RacesFail {
+		if cmd.ProcessState.ExitCode() != raceStatus && !in.Crashed() {
+			race.then = failure
+		}
 		return race
 	}
-	if err != nil && !stopped {
-		return in.output.explain(err)
+	if failure != nil {
+		return failure
 	}
 	if !in.Crashed() {
 		in.unknownStatus = c.unknownStatus(cmd.ProcessState)

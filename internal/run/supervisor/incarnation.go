@@ -86,7 +86,10 @@ func (in *Incarnation) Crashed() bool { return in.crashed.Load() }
 // HasChild reports whether the incarnation has begun to run a command.
 func (in *Incarnation) HasChild() bool { return in.hasChild.Load() }
 
-// Output returns the end of what its command has printed and not redirected.
+// ChildHasStarted reports whether the system has started that command.
+func (in *Incarnation) ChildHasStarted() bool { return concurrent.Load(&in.child) != nil }
+
+// Output returns the end of what its command has printed without a writer, or to an Observed one.
 func (in *Incarnation) Output() string { return in.output.String() }
 
 // TermEnded is closed when the whole application is told to stop, restart or crash.

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"bytes"
 	"errors"
 	"os/exec"
 	"path"
@@ -19,7 +20,8 @@ const (
 	raceOptions  = " log_path=stderr halt_on_error=1 exitcode=66"
 	raceStatus   = 66
 
-	// A report begins with these two lines, and ends with the first.
+	// A report begins with these two lines, and ends with the first. The detector writes it in parts, so
+	// the program's own lines can come between them.
 	raceBorder  = "=================="
 	raceHeading = "WARNING: DATA RACE"
 	maxRace     = 8 << 10 // bytes
@@ -39,30 +41,39 @@ func ExitAtRace(cmd *exec.Cmd) {
 
 // raceReport collects the first report in the lines of a child.
 type raceReport struct {
-	followsBorder, hasEnded bool
-	text                    []byte
+	sawBorder, hasEnded bool
+	text                []byte
 }
 
 func (r *raceReport) addLine(line []byte) {
-	isBorder := strings.HasSuffix(string(line), raceBorder) // the child may not have ended its own line
+	isBorder := bytes.HasSuffix(line, []byte(raceBorder)) // the child may not have ended its own line
 	switch {
 	case r.hasEnded:
 	case r.text != nil && (isBorder || len(r.text) > maxRace):
 		r.hasEnded = true
-	case r.text != nil, r.followsBorder && string(line) == raceHeading:
+	case r.text != nil:
 		r.text = append(append(r.text, line...), '\n')
+	case r.sawBorder && bytes.HasPrefix(line, []byte(raceHeading)):
+		r.text = []byte(raceHeading + "\n")
 	}
-	r.followsBorder = isBorder
+	r.sawBorder = r.sawBorder || isBorder
 }
 
 // raceError is the result of a child that has had a data race.
-type raceError struct{ report string }
+type raceError struct {
+	report string
+	then   error // another failure that has ended the child; may be nil
+}
 
 func (e *raceError) Error() string {
-	if e.report == "" {
-		return e.summary()
+	text := e.summary()
+	if e.report != "" {
+		text += ":\n" + e.report
 	}
-	return e.summary() + ":\n" + e.report
+	if e.then != nil {
+		text += "\nthe child then failed: " + Summary(e.then)
+	}
+	return text
 }
 
 // raceFrame matches a function and its position in a stack of the report.
@@ -93,14 +104,14 @@ func (e *raceError) summary() string {
 func isRace(err error) bool { return errors.As(err, new(*raceError)) }
 
 // race returns the error for a command that has ended after a data race, or nil.
-func (t *tail) race(cmd *exec.Cmd) error {
+func (t *tail) race(cmd *exec.Cmd) *raceError {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	exitsAtRace := slices.ContainsFunc(cmd.Env, func(v string) bool {
 		return strings.HasPrefix(v, raceVariable) && strings.HasSuffix(v, raceOptions)
 	})
 	if t.report.text != nil || (exitsAtRace && cmd.ProcessState.ExitCode() == raceStatus) {
-		return &raceError{strings.TrimSpace(string(t.report.text))}
+		return &raceError{report: strings.TrimSpace(string(t.report.text))}
 	}
 	return nil
 }

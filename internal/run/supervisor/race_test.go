@@ -29,15 +29,16 @@ Goroutine 8 (running) created at:
 func TestRaceReportIsFoundInTheOutput(t *testing.T) {
 	noise := strings.Repeat("a line\n", maxTail)
 	for text, isRace := range map[string]bool{
-		noise + "no newline" + raceBorder + "\n" + mapRace + "\n" + raceBorder + "\n" + noise:   true,
-		strings.ReplaceAll(raceBorder+"\n"+mapRace+"\n"+raceBorder+"\n", "\n", "\r\n"):          true,
-		"a record says:\n" + raceHeading + "\n" + raceBorder + "\nvalue: " + raceHeading + "\n": false,
+		noise + "no newline" + raceBorder + "\n" + mapRace + "\n" + raceBorder + "\n" + noise:                      true,
+		strings.ReplaceAll(raceBorder+"\n"+mapRace+"\n"+raceBorder+"\n", "\n", "\r\n"):                             true,
+		raceBorder + "\na line\n" + strings.Replace(mapRace, "\n", "another line\n", 1) + "\n" + raceBorder + "\n": true,
+		"a record says:\n" + raceHeading + "\n" + raceBorder + "\nvalue: " + raceHeading + "\n":                    false,
 	} {
 		var output tail
 		_, _ = io.Copy(&output, iotest.OneByteReader(strings.NewReader(text)))
 		err := output.race(new(exec.Cmd))
 		if !isRace {
-			require.NoError(t, err)
+			require.Nil(t, err)
 			continue
 		}
 		const summary = "the race detector has found a data race between totals.go:12 and main.go:30"

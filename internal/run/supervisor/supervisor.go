@@ -48,6 +48,8 @@ type Config struct {
 	Fail func(error)
 	// ErrorsFail, if set, reports whether any error is passed to Fail instead of causing a restart.
 	ErrorsFail func() bool
+	// RacesFail passes a child's data race to Fail, even after a crash, and ends supervision.
+	RacesFail bool
 	// Ended is called when the result of Supervisor.Running may have changed to false.
 	Ended func()
 	// Ending reports whether the test has ended, so that Stop is about to be called. From then on

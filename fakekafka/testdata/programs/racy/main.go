@@ -1,5 +1,5 @@
-// Racy has a data race at the time that its argument names: "start", "stop" or "never". It prints
-// "ready" before it waits for the signal to stop.
+// Racy has a data race at the time that its argument names: "start", "start, then fail", "stop" or
+// "never". It prints "ready" before it waits for the signal to stop.
 package main
 
 import (
@@ -25,8 +25,12 @@ func race() {
 func main() {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, os.Interrupt, syscall.SIGTERM)
-	if os.Args[1] == "start" {
+	if strings.HasPrefix(os.Args[1], "start") {
 		race()
+	}
+	if strings.HasSuffix(os.Args[1], "fail") {
+		fmt.Println("no database")
+		os.Exit(3)
 	}
 	fmt.Println(strings.Repeat("a long log\n", 1000) + "ready")
 	<-stop
