@@ -164,14 +164,17 @@ check_test_module_route() {
   check_users_unaffected
 }
 
+# These tests name their package, so that Go would use its cache.
+check_test_fails() { # TEST TEXT
+  if go test -run "$1" . > "$tmp/log" 2>&1; then die "$1 passes, instead of printing '$2'"; fi
+  grep -qF "$2" "$tmp/log" || die "$1 does not fail with '$2': $(cat "$tmp/log")"
+}
+
 check_program_fails() { # FILE EDIT TEST TEXT: after a pass, that sed command must make the test print the text
-  local test=(go test -run "$3" .) # with the package's name, Go would use its cache
-  quietly "${test[@]}"
-  grep -q '^ok' "$tmp/log" || die "$3 did not pass: $(cat "$tmp/log")"
+  quietly go test -run "$3" .
   cp "$1" "$tmp/original"
   sed -i "$2" "$1"
-  if "${test[@]}" > "$tmp/log" 2>&1; then die "$3 passes after $2"; fi
-  grep -qF "$4" "$tmp/log" || die "$3 does not fail with '$4': $(cat "$tmp/log")"
+  check_test_fails "$3" "$4"
   cp "$tmp/original" "$1"
 }
 
@@ -229,11 +232,15 @@ check_own_programs() {
   check_own_program shipping cmd/shipping twmb/franz-go TestFranzGo shipping orders labels \
     's/KAFKA_BROKER/SHIPPING_BROKERS/' "s/$input/"'{"id":%q,"country":"DE","grams":1}/'
   check_program_fails ../cmd/shipping/carriers.json 's/{/[/' TestProgramRecord 'load carriers'
+  sed -i 's/\(programOut *=\) "labels"/\1 ""/; s/Option{}/Option{fakekafka.Topic("labels", 1)}/' program_test.go
+  check_test_fails TestProgramRecord 'set programOut or programHasStored'
+  sed -i 's/^var programHasStored.*/var programHasStored = func(testing.TB, int) bool { return true }/' program_test.go
+  check_program_fails program_test.go 's/return true/return false/' TestProgramRecord 'has not stored it'
   check_own_program alerts . IBM/sarama TestSarama alerts readings alerts "$os" \
     "s/$command/"'return program.Command("-brokers", p.Bootstrap())/' "s/$input/%s 93.5/" 's|}) // add|}).StopSignal(os.Interrupt) //|'
   check_program_fails ../main.go 's/session.MarkMessage(msg, "")//' TestProgramRecord 'its clients have sent no commit'
   check_own_program scoring cmd/scoring segmentio/kafka-go TestKafkaGo scoring signups scores "$os"'; s|"strings"|&; "path/filepath"|' \
-    "/$command/d" '/For a file:/,/For a variable:/s|//\t||' "s/$input/"'{"user":%q,"email":"a@example.com"}/' \
+    "/$command/d" '/For a file/,/For a variable:/s|//\t||' "s/$input/"'{"user":%q,"email":"a@example.com"}/' \
     's/{"brokers":\[%q\]/&,"group":"scoring","input_topic":"signups","output_topic":"scores"/'
   echo "setup's tests pass for three programs, and fail after a change to a program"
 }

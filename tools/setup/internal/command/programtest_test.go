@@ -34,6 +34,7 @@ func TestProgramTestSkipsUntilItIsFilledIn(t *testing.T) {
 	const instruction = "then set programGetsAddress to true"
 	names := []string{`programGroup = ""`, `programGroup = "g"`, `programIn    = ""`, `programIn = "in"`}
 	out := []string{`programOut   = ""`, `programOut = "out"`}
+	stored := []string{"i int) bool\n", "i int) bool = func(testing.TB, int) bool { return true }\n"}
 	address := []string{"programGetsAddress = false", "programGetsAddress = true"}
 	for _, c := range []struct {
 		name, want    string
@@ -43,7 +44,8 @@ func TestProgramTestSkipsUntilItIsFilledIn(t *testing.T) {
 		{"nothing", instruction, nil, 3, 0},
 		{"no address", instruction, slices.Concat(names, out), 3, 0},
 		{"no group", instruction, slices.Concat(out, address), 3, 0},
-		{"no output", `Service.Stored, as in "A database"`, slices.Concat(names, address), 1, 2},
+		{"no output", `Service.Stored, as in "A database"`, slices.Concat(names, stored, address), 1, 2},
+		{"no output and no store", "set programOut or programHasStored", slices.Concat(names, address), 1, 0},
 		{"everything", "", slices.Concat(names, out, address), 0, 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
