@@ -20,7 +20,7 @@ import (
 // output, unless the test sets Stdout and Stderr. [Build] provides the command of a Go program.
 //
 // A report of Go's race detector fails the test, even after a crash or with [RestartOnError]. If the test
-// sets Stderr, that needs a command from Build.
+// sets Stderr, a race is detected only for a command from Build.
 //
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group, or the signal of [App.StopSignal]. Crash sends SIGKILL,
@@ -47,9 +47,14 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	return k.supervise("Exec", name, func(ctx context.Context, p *Process) error {
 		cmd := command(p)
 		if cmd != nil {
-			cmd.Env = append(cmd.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+strings.Join(p.Addrs(), ","))
+			add := func(name, value string) {
+				if !builds.setsVariable(cmd, name) {
+					cmd.Env = append(cmd.Environ(), name+"="+value)
+				}
+			}
+			add("KAFKA_BOOTSTRAP_SERVERS", strings.Join(p.Addrs(), ","))
 			if registry := k.core.Registry(); registry != nil {
-				cmd.Env = append(cmd.Env, schemas.URLVariable+"="+registry.URL(p))
+				add(schemas.URLVariable, registry.URL(p))
 			}
 			p.addressIn.Store(placesOf(p.Bootstrap(), cmd))
 			defer p.logOutput(cmd)()

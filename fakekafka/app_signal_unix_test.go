@@ -122,6 +122,8 @@ func TestInvalidStopSignal(t *testing.T) {
 		child.StopSignal(signal)
 		require.Contains(t, tb.TakeErrors(), "is not a signal of this system")
 	}
+	child.StopSignal(os.Kill)
+	require.Contains(t, tb.TakeErrors(), "use Crash")
 	k.Go("function", func(context.Context, *fk.Process) error { return nil }).StopSignal(os.Interrupt)
 	require.Contains(t, tb.TakeErrors(), "the function of Go gets no signal")
 }

@@ -86,7 +86,7 @@ func (a *App) unconnected() string {
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf("it has not connected to its address %s, which its command has in %s", p.Bootstrap(), textfmt.JoinFirst(places, textfmt.MaxItems))
+	return fmt.Sprintf("it has not connected to its address %s, which it was given in %s", p.Bootstrap(), textfmt.JoinFirst(places, textfmt.MaxItems))
 }
 
 // describe returns the lines about the application's present state.

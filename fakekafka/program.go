@@ -36,7 +36,8 @@ type Program struct {
 //
 // A test binary compiles each program once, so every test can call Build. Call it before Exec, and not in
 // the function of Exec. It compiles as "go run" does in that folder, with the versions and the vendor folder
-// of the program's module. It adds the test's -tags and -race. The executable stays in Go's build cache.
+// of the program's module. It adds the test's -tags and -race, and ignores a test's Setenv and Chdir.
+// The executable stays in Go's build cache.
 //
 // If the variable GOCOVERDIR names a folder, the program writes its coverage there.
 //
@@ -45,7 +46,7 @@ type Program struct {
 func Build(tb testing.TB, dir string) *Program {
 	tb.Helper()
 	if goroutines.CallerHasLabel() { // the test's waits would expire while the compiler runs
-		return &Program{err: fmt.Errorf("Build(%q) was called by the process; call it before Exec, outside that function", dir)}
+		return &Program{err: fmt.Errorf("Build(%q) was called inside the function of Exec or Go; call it before Exec", dir)}
 	}
 	program, err := builds.get(dir)
 	if err != nil {
@@ -59,6 +60,7 @@ func Build(tb testing.TB, dir string) *Program {
 }
 
 // Env returns a copy of the program whose commands have more variables. Each has the form "KEY=value".
+// They take precedence over those of [Cluster.Exec].
 func (p *Program) Env(variables ...string) *Program {
 	added := *p
 	added.env = slices.Concat(p.env, variables)
@@ -92,9 +94,10 @@ func (p *Program) Command(args ...string) *exec.Cmd {
 type buildCache struct {
 	mu       sync.Mutex
 	programs map[string]func() (Program, error)
+	paths    map[string]bool // of the executables
 }
 
-var builds = buildCache{programs: map[string]func() (Program, error){}}
+var builds = buildCache{programs: map[string]func() (Program, error){}, paths: map[string]bool{}}
 
 func (c *buildCache) get(dir string) (Program, error) {
 	switch {
@@ -103,10 +106,7 @@ func (c *buildCache) get(dir string) (Program, error) {
 	case dir == "":
 		return Program{}, errors.New("the path is empty")
 	}
-	absolute, err := filepath.Abs(dir)
-	if err != nil {
-		return Program{}, err
-	}
+	absolute := gobuild.Abs(dir)
 	c.mu.Lock()
 	if c.programs[absolute] == nil {
 		c.programs[absolute] = sync.OnceValues(func() (Program, error) { return compile(absolute) })
@@ -118,13 +118,28 @@ func (c *buildCache) get(dir string) (Program, error) {
 	if _, isMissing := errors.AsType[*gobuild.NoFolderError](err); isMissing {
 		err = fmt.Errorf("%w; pass the package's folder, relative to that of the test%s", err, similarFolder(dir))
 	}
+	if err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.paths[program.path] = true
+	}
 	return program, err
+}
+
+// setsVariable reports whether a command is that of a Program, and the test has given it a variable.
+func (c *buildCache) setsVariable(cmd *exec.Cmd, name string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.paths[cmd.Path] && slices.ContainsFunc(cmd.Env, func(v string) bool {
+		value, isNamed := strings.CutPrefix(v, name+"=")
+		return isNamed && value != os.Getenv(name)
+	})
 }
 
 // similarFolder returns a clause if dir is relative to the parent of the test's folder, or else "".
 func similarFolder(dir string) string {
 	inParent := filepath.Join("..", dir)
-	if _, err := os.Stat(inParent); err != nil || filepath.IsAbs(dir) {
+	if _, err := os.Stat(gobuild.Abs(inParent)); err != nil || filepath.IsAbs(dir) {
 		return ""
 	}
 	return fmt.Sprintf("; did you mean %q?", filepath.ToSlash(inParent))
@@ -136,11 +151,8 @@ func compile(dir string) (program Program, err error) {
 	}
 	flags := gobuild.TestFlags()
 	if folder := coverageFolder(); folder != "" {
-		// The program has another working directory, and does not create the folder.
-		if folder, err = filepath.Abs(folder); err == nil {
-			err = os.MkdirAll(folder, 0o777)
-		}
-		if err != nil {
+		folder = gobuild.Abs(folder) // the program has another working directory
+		if err := os.MkdirAll(folder, 0o777); err != nil {
 			return program, fmt.Errorf("GOCOVERDIR: %w", err)
 		}
 		// A program with the mode "set" could not share a folder with one that has -race.

@@ -15,18 +15,19 @@ import (
 
 // This file takes the output of a Program to the test's log.
 
-// programLog writes to the log of a test, until that test ends.
+// programLog writes to the log of the test that has called Build, until that test ends.
 type programLog struct {
 	mu sync.Mutex
 	w  io.Writer
+	tb testing.TB // nil after the test's end, or after fail
 }
 
 func newProgramLog(tb testing.TB) *programLog {
-	l := &programLog{w: tb.Output()}
+	l := &programLog{w: tb.Output(), tb: tb}
 	tb.Cleanup(func() { // a later write would panic
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.w = io.Discard
+		l.w, l.tb = io.Discard, nil
 	})
 	return l
 }
@@ -37,15 +38,26 @@ func (l *programLog) Write(p []byte) (int, error) {
 	return l.w.Write(p)
 }
 
+// fail fails the test once.
+func (l *programLog) fail(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.tb != nil {
+		l.tb.Error(err)
+		l.tb = nil
+	}
+}
+
 // logOutput sends the output of a Program's command to the test of the process's cluster, which may be a
-// subtest of the one that has called Build. Call flush when the command has ended.
-func (p *Process) logOutput(cmd *exec.Cmd) (flush func()) {
+// subtest of the one that has called Build. Call finish when the command has ended.
+func (p *Process) logOutput(cmd *exec.Cmd) (finish func()) {
 	stdout, _ := cmd.Stdout.(*programLog)
 	stderr, _ := cmd.Stderr.(*programLog)
 	if stdout == nil && stderr == nil {
 		return func() {}
 	}
-	lines := &namedLines{w: cmp.Or(stdout, stderr), prefix: display.Name(p.Name()) + ": "}
+	log := cmp.Or(stdout, stderr)
+	lines := &namedLines{w: log, prefix: display.Name(p.Name()) + ": "}
 	switch tb := p.app.k.tb.(type) {
 	case interface{ Source(string) testing.TB }: // a search and servicetest keep the end of a long log
 		lines.w, lines.isUnlimited = tb.Source(p.Name()).Output(), true
@@ -59,7 +71,12 @@ func (p *Process) logOutput(cmd *exec.Cmd) (flush func()) {
 	if stderr != nil {
 		cmd.Stderr = out
 	}
-	return lines.flush
+	return func() {
+		lines.flush()
+		if race := p.in.Race(); race != nil && p.app.k.tb == nil { // the cluster has no test to fail
+			log.fail(fmt.Errorf("fakekafka: process %q: %w", p.Name(), race))
+		}
+	}
 }
 
 // The limits of namedLines, in bytes. A test keeps its whole log in memory.

@@ -18,7 +18,7 @@ import (
 
 func TestRaceInAProgramFailsTheTest(t *testing.T) {
 	needsGo(t)
-	const report = `(?s)process "worker": the race detector has found a data race between main.go:\d+ and main.go:\d+:\nWARNING: DATA RACE.*racy/main.go:\d+.*Previous.*created at`
+	const report = `(?s)process "worker": the race detector has found a data race at main.go:\d+:\nWARNING: DATA RACE.*racy/main.go:\d+.*Previous.*created at`
 	continues := func(cmd *exec.Cmd) { cmd.Env = append(cmd.Env, "GORACE=") }
 	for name, c := range map[string]struct {
 		when    string
@@ -70,13 +70,24 @@ func TestRaceInAProgramFailsTheTest(t *testing.T) {
 	}
 }
 
-func TestRaceWithoutATestCausesARestart(t *testing.T) {
+func TestRaceInAClusterFromNewFailsTheTestOfBuild(t *testing.T) {
 	needsGo(t)
-	racy := fk.Build(faketb.New(t), "testdata/programs/racy")
+	tb := faketb.New(t)
+	racy := fk.Build(tb, "testdata/programs/racy")
 	k, err := fk.New()
 	require.NoError(t, err)
 	defer k.Close()
 	app := k.Exec("worker", func(*fk.Process) *exec.Cmd { return racy.Command("start") })
-	require.Eventually(t, func() bool { return app.Process().Incarnation() > 1 }, time.Minute, time.Millisecond)
+	require.Eventually(t, func() bool { return app.Process().Incarnation() > 2 }, time.Minute, time.Millisecond)
 	require.ErrorContains(t, app.Err(), "DATA RACE")
+	require.Equal(t, 1, strings.Count(tb.End(), "has found a data race"))
+}
+
+func TestOwnStatusOfAProgramIsNoRace(t *testing.T) {
+	needsGo(t)
+	tb, echo := faketb.New(t), fk.Build(t, echoFolder)
+	_ = fk.Start(tb).Exec("worker", func(*fk.Process) *exec.Cmd { return echo.Command("fail") }).Exited(t.Context())
+	failures := tb.End()
+	require.Contains(t, failures, "exit status 66")
+	require.NotContains(t, failures, "data race")
 }

@@ -1,3 +1,5 @@
+//go:build !faketime
+
 package fakekafka_test
 
 import (
@@ -16,7 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
@@ -25,9 +26,6 @@ const echoFolder = "testdata/programs/echo"
 
 func needsGo(t *testing.T) {
 	binary.SkipWithoutGo(t)
-	if faketime.Enabled {
-		t.Skip("needs the real clock")
-	}
 	t.Parallel()
 }
 
@@ -146,6 +144,24 @@ func TestProgramGetsItsSettingsAndLogsItsOutput(t *testing.T) {
 	assert.Len(t, builder.Logs(), 1)
 }
 
+func TestOnlyEnvOverridesTheAddress(t *testing.T) {
+	binary.SkipWithoutGo(t)
+	const variable = "KAFKA_BOOTSTRAP_SERVERS"
+	t.Setenv(variable, "inherited")
+	echo := fk.Build(t, echoFolder)
+	assert.Contains(t, logOf(t, echo.Command("$"+variable)), "worker: 127.0.0.1:")
+	assert.Equal(t, "worker: chosen\n", logOf(t, echo.Env(variable+"=chosen").Command("$"+variable)))
+}
+
+func TestBuildIgnoresTheSettingsOfOneTest(t *testing.T) {
+	binary.SkipWithoutGo(t)
+	t.Chdir(t.TempDir())
+	t.Setenv("GOFLAGS", "-unknown")
+	assert.Equal(t, "hello", outputOf(t, fk.Build(t, echoFolder).Command("hello")))
+	dir := newModule(t, map[string]string{"main.go": `package main; func main() { print("new") }`})
+	assert.Equal(t, "new", outputOf(t, fk.Build(t, dir).Command()))
+}
+
 func TestLogOfAProgramIsLimited(t *testing.T) {
 	needsGo(t)
 	log := logOf(t, fk.Build(t, echoFolder).Command("flood"))
@@ -182,7 +198,7 @@ func TestUnconnectedProgramExplainsItself(t *testing.T) {
 			for _, text := range texts {
 				assert.Contains(t, text, output)
 				assert.Contains(t, text, "has not connected to its address "+app.Process().Bootstrap()+
-					", which its command has in BROKER, KAFKA_BOOTSTRAP_SERVERS, argument 3")
+					", which it was given in BROKER, KAFKA_BOOTSTRAP_SERVERS, argument 3")
 			}
 		})
 	}

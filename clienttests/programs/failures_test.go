@@ -95,8 +95,9 @@ func expired(t *testing.T, wait func(context.Context) error) string {
 func TestFailureNamesTheProgramsGroupAndTopic(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ group, topic, want string }{
-		"group": {"ranking", "signups", "ranking"},
-		"topic": {"scoring", "registrations", "registrations"},
+		"group":            {"ranking", "signups", "ranking"},
+		"topic":            {"scoring", "registrations", "registrations"},
+		"the output topic": {"scoring", "scores", `(owns|read only \[")\W*scores`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -111,7 +112,7 @@ func TestFailureNamesTheProgramsGroupAndTopic(t *testing.T) {
 				"Has":         func(ctx context.Context) error { return k.Topic("scores").Has(ctx, fk.InOrder(fk.V("?"))) },
 			} {
 				text, _, _ := strings.Cut(expired(t, wait), "\ngroup ") // without the timeline
-				require.Contains(t, text, c.want, call)
+				require.Regexp(t, c.want, text, call)
 			}
 		})
 	}

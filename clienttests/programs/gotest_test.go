@@ -130,7 +130,7 @@ func TestCoverageOfAProgram(t *testing.T) {
 func TestProgramGetsTheTagsOfItsTest(t *testing.T) {
 	p := newProject(t)
 	p.write("cmd/billing/tagged.go", "//go:build musl\n\npackage main\nfunc init() { panic(`tagged`) }")
-	p.mustGo(nil, "test", "-vet=off", "-ldflags=-s")
+	p.mustGo([]string{"GOFLAGS=" + os.Getenv("GOFLAGS") + " -json"}, "test", "-vet=off", "-ldflags=-s")
 	out, _ := p.tryGo(nil, "test", "-vet=off", "-ldflags=-s", "-tags=long,musl")
 	require.Contains(t, out, "panic: tagged")
 }

@@ -51,7 +51,7 @@ var serviceCases = map[string]struct {
 		command: func(*fk.Program, *fk.Process) *exec.Cmd {
 			return exec.Command("sh", "-c", "echo waiting for kafka:9092; exec sleep 1000")
 		},
-		want: []string{`has not connected to its address 127\S+, which its command has in KAFKA_BOOTSTRAP_SERVERS`, `waiting for kafka:9092`},
+		want: []string{`has not connected to its address 127\S+, which it was given in KAFKA_BOOTSTRAP_SERVERS`, `waiting for kafka:9092`},
 	},
 }
 

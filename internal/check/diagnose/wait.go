@@ -205,7 +205,10 @@ func (c Cluster) groupsOf(w Wait, events []groups.Event) (all []groupFacts) {
 		}
 		seen[e.Group] = true
 		g := c.Group(e.Group).facts(events)
-		isDownstream := len(g.topics) == 1 && g.topics[w.Topic]
+		// If all processes are its members, none is left to write the topic. Its names may be swapped.
+		isOutside := func(p Process) bool { return !HasMember(g.state, p.Name) }
+		hasWriter := len(c.Processes) == 0 || slices.ContainsFunc(c.Processes, isOutside)
+		isDownstream := len(g.topics) == 1 && g.topics[w.Topic] && hasWriter
 		if !isDownstream && g.isInUse() {
 			all = append(all, g)
 		}

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -30,62 +31,64 @@ type Executable struct {
 // Build compiles the package in dir, which is an absolute path, as "go run" does there with these flags.
 func Build(dir string, flags ...string) (Executable, error) {
 	defer func(began time.Time) { wallTime.Add(int64(time.Since(began))) }(time.Now())
-	moduleDir, err := moduleOfProgram(dir, flags)
+	pkg, err := listProgram(dir, flags)
 	if err != nil {
 		return Executable{}, err
 	}
-	cache, err := Go(dir, "env", "GOCACHE")
+	cache, err := Go(dir, "env", "-json=false", "GOCACHE") // GOFLAGS may have -json
 	if err != nil {
 		return Executable{}, err
 	}
 	// Linux cannot start a file that another go command is still writing. A file system without locks
-	// only lacks that protection.
-	lock := flock.New(filepath.Join(cache, "fakekafka.lock"))
+	// only lacks that protection. Other programs rarely share the lock, and there are at most 256 files.
+	lock := flock.New(filepath.Join(cache, fmt.Sprintf("fakekafka-%02x.lock", byte(crc32.ChecksumIEEE([]byte(pkg.ImportPath))))))
 	_ = lock.Lock()
 	defer lock.Close()
 
 	// In place of the program, go runs "go version PATH", which prints the path. A new executable runs
 	// from a temporary folder, and from the cache the next time.
 	for range 2 {
-		printed, err := Go(dir, slices.Concat([]string{"run"}, flags, []string{"-exec=go version", "."})...)
+		printed, err := Go(dir, slices.Concat([]string{"run"}, flags, []string{"-exec=go version -json=false", "."})...)
 		if err != nil {
 			return Executable{}, err
 		}
 		path := printed[:max(strings.LastIndex(printed, ": "), 0)]
 		if _, err := os.Stat(path); err == nil {
-			return Executable{path, moduleDir}, nil
+			return Executable{path, pkg.Module.Dir}, nil
 		}
 	}
 	return Executable{}, fmt.Errorf("go run has not kept the executable in the build cache, %s", cache)
 }
 
-// moduleOfProgram returns the folder of the module that has the package in dir.
-func moduleOfProgram(dir string, flags []string) (string, error) {
+// listed is a package as go list prints it.
+type listed struct {
+	Name, ImportPath string
+	Module           struct{ Dir string }
+}
+
+// listProgram returns the package in dir, which must be a program in a module.
+func listProgram(dir string, flags []string) (pkg listed, err error) {
 	switch info, err := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", &NoFolderError{dir}
+		return pkg, &NoFolderError{dir}
 	case err != nil:
-		return "", err
+		return pkg, err
 	case !info.IsDir():
-		return "", fmt.Errorf("%s is a file; pass the folder of its package", dir)
+		return pkg, fmt.Errorf("%s is a file; pass the folder of its package", dir)
 	}
-	printed, err := Go(dir, slices.Concat([]string{"list"}, flags, []string{"-find", "-json=Name,Module", "."})...)
+	printed, err := Go(dir, slices.Concat([]string{"list"}, flags, []string{"-find", "-json=Name,ImportPath,Module", "."})...)
 	if err != nil {
-		return "", err
-	}
-	var pkg struct {
-		Name   string
-		Module struct{ Dir string }
+		return pkg, err
 	}
 	switch err := json.Unmarshal([]byte(printed), &pkg); {
 	case err != nil:
-		return "", fmt.Errorf("go list: %w", err)
+		return pkg, fmt.Errorf("go list: %w", err)
 	case pkg.Name != "main":
-		return "", fmt.Errorf("%s has package %s; only package main is a program", dir, pkg.Name)
+		return pkg, fmt.Errorf("%s has package %s; only package main is a program", dir, pkg.Name)
 	case pkg.Module.Dir == "":
-		return "", fmt.Errorf("%s is not in a module", dir)
+		return pkg, fmt.Errorf("%s is not in a module", dir)
 	}
-	return pkg.Module.Dir, nil
+	return pkg, nil
 }
 
 // NoFolderError means that the folder of the package does not exist.
@@ -100,12 +103,12 @@ func Spent() (wall, cpu time.Duration) {
 	return time.Duration(wallTime.Load()), time.Duration(cpuTime.Load())
 }
 
-// Go runs the go command in dir, and returns its standard output.
+// Go runs the go command in dir, with the environment of the test binary's start. It returns the standard output.
 func Go(dir string, args ...string) (string, error) {
 	var stderr bytes.Buffer
 	cmd := exec.Command("go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
-	cmd.Env = append(cmd.Environ(), "GOCACHEPROG=") // only the local cache keeps executables
+	cmd.Env = append(slices.Clip(startEnv), "PWD="+dir, "GOCACHEPROG=") // only the local cache keeps executables
 	stdout, err := cmd.Output()
 	if cmd.ProcessState == nil {
 		return "", err

@@ -3,11 +3,26 @@ package gobuild
 import (
 	"flag"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 )
 
 // This file has what a program's build needs from the test binary, and from the go command that runs it.
+
+// All tests share a build, so no test's Chdir or Setenv may change it.
+var (
+	startDir, _ = os.Getwd()
+	startEnv    = os.Environ()
+)
+
+// Abs returns the absolute form of a path that is relative to the test's folder.
+func Abs(path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(startDir, path)
+}
 
 // TestFlags returns the flags of the test binary that also apply to the programs that it tests.
 func TestFlags() (flags []string) {

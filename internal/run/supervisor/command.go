@@ -84,11 +84,13 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if err != nil && !stopped {
 		failure = in.output.explain(err)
 	}
-	if race := in.output.race(cmd); race != nil && in.cfg.RacesFail {
+	if race := in.output.race(cmd, streams.observesStderr); race != nil {
 		if cmd.ProcessState.ExitCode() != raceStatus && !in.Crashed() {
 			race.then = failure
 		}
-		return race
+		if in.race = race; in.cfg.RacesFail {
+			return race
+		}
 	}
 	if failure != nil {
 		return failure
@@ -115,6 +117,9 @@ func (in *Incarnation) stopByContext() {
 // UnknownStatus says why a worker may have failed although RunCommand has reported no failure, or
 // returns "". Only the caller of RunCommand may call it.
 func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
+
+// Race returns the data race of the incarnation's child, or nil. Only the caller of RunCommand may call it.
+func (in *Incarnation) Race() error { return in.race }
 
 // FatalStop describes a request to stop that has ended a child instead of being handled.
 type FatalStop struct {

@@ -27,6 +27,7 @@ type Incarnation struct {
 	handledStop   atomic.Bool               // the command has handled a request to stop and exited
 	diedOfStop    atomic.Value              // see FatalStop
 	unknownStatus string                    // see UnknownStatus
+	race          error                     // see Race
 	output        tail
 
 	ending              sync.Once

@@ -94,7 +94,9 @@ func (e *raceError) summary() string {
 		if i := slices.IndexFunc(frames, isOutsideRuntime); i >= 0 {
 			places = append(places, textfmt.LogLine(path.Base(frames[i][2])))
 		}
-		if len(places) == 2 {
+		if len(places) == 2 && places[0] == places[1] {
+			return found + " at " + places[0]
+		} else if len(places) == 2 {
 			return found + " between " + places[0] + " and " + places[1]
 		}
 	}
@@ -103,14 +105,15 @@ func (e *raceError) summary() string {
 
 func isRace(err error) bool { return errors.As(err, new(*raceError)) }
 
-// race returns the error for a command that has ended after a data race, or nil.
-func (t *tail) race(cmd *exec.Cmd) *raceError {
+// race returns the error for a command that has ended after a data race, or nil. It relies on the exit
+// status only without the standard error, because a program can have that status for its own reasons.
+func (t *tail) race(cmd *exec.Cmd, hasStderr bool) *raceError {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	exitsAtRace := slices.ContainsFunc(cmd.Env, func(v string) bool {
 		return strings.HasPrefix(v, raceVariable) && strings.HasSuffix(v, raceOptions)
 	})
-	if t.report.text != nil || (exitsAtRace && cmd.ProcessState.ExitCode() == raceStatus) {
+	if t.report.text != nil || (exitsAtRace && !hasStderr && cmd.ProcessState.ExitCode() == raceStatus) {
 		return &raceError{report: strings.TrimSpace(string(t.report.text))}
 	}
 	return nil

@@ -36,7 +36,7 @@ func TestRaceReportIsFoundInTheOutput(t *testing.T) {
 	} {
 		var output tail
 		_, _ = io.Copy(&output, iotest.OneByteReader(strings.NewReader(text)))
-		err := output.race(new(exec.Cmd))
+		err := output.race(new(exec.Cmd), true)
 		if !isRace {
 			require.Nil(t, err)
 			continue

@@ -14,6 +14,7 @@ import (
 type streams struct {
 	childEnds, ownEnds []*os.File
 	outputs            sync.WaitGroup
+	observesStderr     bool
 }
 
 // Observed is a writer for a command whose output the incarnation also reads, as it does without a writer.
@@ -22,7 +23,8 @@ type Observed struct{ io.Writer }
 // connectStreams replaces the command's readers and writers with pipes, unless they are files.
 // An output without a writer goes to rest.
 func connectStreams(cmd *exec.Cmd, rest io.Writer) (*streams, error) {
-	s := new(streams)
+	_, isObserved := cmd.Stderr.(*Observed)
+	s := &streams{observesStderr: isObserved || cmd.Stderr == nil}
 	if cmd.Stdout == nil {
 		cmd.Stdout = rest
 	}

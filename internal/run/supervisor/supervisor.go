@@ -154,6 +154,9 @@ func (s *Supervisor) SetStopSignal(signal os.Signal) error {
 	if signal == nil || signalName(signal) == "" {
 		return fmt.Errorf("%v is not a signal of this system", signal)
 	}
+	if signal == os.Kill {
+		return errors.New("no program can handle SIGKILL; use Crash")
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.signal = signal

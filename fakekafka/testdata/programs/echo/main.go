@@ -21,7 +21,7 @@ func main() {
 		case "wait":
 			time.Sleep(time.Hour)
 		case "fail":
-			os.Exit(1)
+			os.Exit(66) // like the race detector
 		default:
 			fmt.Fprint(out, os.ExpandEnv(arg))
 		}
