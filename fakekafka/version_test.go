@@ -59,11 +59,10 @@ func TestUnservedOldRequestsNameTheClientSetting(t *testing.T) {
 	dialRaw(t, k, "consumer").requireDisconnect(versioned(kmsg.NewPtrFetchRequest(), 3))
 	dialRaw(t, k, "monitor").Do(&kmsg.OffsetFetchRequest{Group: "g"})
 
-	for _, text := range []string{
-		failure(t, func(tb testing.TB) { k.Group("g").AwaitStable(tb, 1) }),
-		failure(t, func(tb testing.TB) { k.Topic("o").AwaitRecords(tb, fk.InOrder(fk.V("x"))) }),
-		log.String(),
-	} {
+	group := failure(t, func(tb testing.TB) { k.Group("g").AwaitStable(tb, 1) })
+	records := failure(t, func(tb testing.TB) { k.Topic("o").AwaitRecords(tb, fk.InOrder(fk.V("x"))) })
+	k.Close() // flushes the log
+	for _, text := range []string{group, records, log.String()} {
 		require.Regexp(t, `producer.* sent Produce v2, which uses message format v0 or v1.*Config\.Version`, text)
 		require.Regexp(t, `consumer.* sent Fetch v3, which uses message format v0 or v1.*api_version`, text)
 		require.Regexp(t, `monitor.* sent OffsetFetch v0, which keeps offsets in ZooKeeper`, text)
