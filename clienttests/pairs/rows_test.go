@@ -32,9 +32,9 @@ var variants = map[string]string{
 // without a list has no control at all. Methods whose names start with Await or Require are left out.
 var noControls = map[string]string{
 	"ACL": "", "ACLList": "", "ACLOperation": "", "ACLResource": "", "API": "", "Call": "", "ClientConfig": "", "ErrorCode": "",
-	"Interruption": "", "ListenerInfo": "", "Record": "", "RequestQuery": "", "ScriptedMember": "",
+	"Interruption": "", "ListenerInfo": "", "Program": "", "Record": "", "RequestQuery": "", "ScriptedMember": "",
 
-	"App":          "Err Exited Process",
+	"App":          "Err Exited Process StopSignal",
 	"BrokerHandle": "Addr ID",
 	"Cluster": `ACLs Addrs Bootstrap Broker ClientConfig ClientTLS ClientTLSFor Close ClusterID Diagnoses DialContext Events
 		FetchSessions Group Groups Idle InMemory IsReal Listener Listeners Name NodeIDs Now On PausedClients Prefix Requests

@@ -97,7 +97,7 @@ var routed = map[string]string{
 var unrouted = map[string]string{
 	"it takes a Go function": `FaultRule.Before FaultRule.Edit FaultRule.Handle FaultRule.Observe FaultRule.Reply
 		FaultRule.Rewrite FaultRule.When Process.Cleanup Process.Step`,
-	"the remote test runs its own processes, and gives each an instance": "Cluster.Go Cluster.Exec App.AwaitExit",
+	"the remote test runs its own processes, and gives each an instance": "Cluster.Go Cluster.Exec App.AwaitExit App.StopSignal",
 	"the command owns the cluster, and a reset separates its tests":      "Cluster.Close Cluster.Scope",
 	"it uses the broker's files, as the flags -load and -tls do":         "TopicHandle.LoadFile Cluster.WriteTLSFiles",
 
