@@ -1,11 +1,10 @@
 package process
 
 import (
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // Membership is what an incarnation that has ended has done with its group members.
@@ -21,20 +20,10 @@ const (
 
 // noteLeave records a request with which a member of a process leaves its group for good.
 func noteLeave(r *transport.Request) {
-	const leaveEpoch = -1
-	leaves := false
-	switch req := r.Body.(type) {
-	case *kmsg.LeaveGroupRequest:
-		leaves = true
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		leaves = req.MemberEpoch == leaveEpoch
-	case *kmsg.ShareGroupHeartbeatRequest:
-		leaves = req.MemberEpoch == leaveEpoch
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		leaves = req.MemberEpoch == leaveEpoch
-	}
-	if leaves && r.Session.Owner != nil {
-		r.Session.Owner.Left.Store(true)
+	if owner := r.Session.Owner; owner != nil {
+		if leave, _ := wire.LeaveOf(r.Body); leave.Final {
+			owner.Left.Store(true)
+		}
 	}
 }
 
