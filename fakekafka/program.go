@@ -22,6 +22,7 @@ import (
 type Program struct {
 	path, dir string
 	env       []string
+	hasRace   bool // it has the race detector
 	log       *programLog
 	err       error // why its commands cannot start
 }
@@ -84,7 +85,7 @@ func (p *Program) Command(args ...string) *exec.Cmd {
 	cmd := exec.Command(p.path, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = p.dir, p.log, p.log
 	cmd.Env = append(cmd.Environ(), p.env...)
-	if slices.Contains(gobuild.TestFlags(), "-race=true") {
+	if p.hasRace {
 		supervisor.ExitAtRace(cmd)
 	}
 	return cmd
@@ -150,6 +151,7 @@ func compile(dir string) (program Program, err error) {
 		return program, fmt.Errorf("cannot keep go test from caching this result; pass -count=1: %w", err)
 	}
 	flags := gobuild.TestFlags()
+	program.hasRace = slices.Contains(flags, "-race=true")
 	if folder := coverageFolder(); folder != "" {
 		folder = gobuild.Abs(folder) // the program has another working directory
 		if err := os.MkdirAll(folder, 0o777); err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/gobuild"
 )
 
-// packageDir is the directory of the package under test, read before a test can change it.
-var packageDir, _ = os.Getwd()
+// packageDir is the directory of the package under test.
+var packageDir = gobuild.Abs(".")
 
 var find = sync.OnceValues(func() (string, error) {
 	if path := os.Getenv("FAKEKAFKA_BIN"); path != "" {
