@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -85,11 +86,13 @@ func TestFailureNamesAStopOnlyIfItHasKilledTheChild(t *testing.T) {
 	}
 }
 
+// signalEcho prints the signal that stops it.
+const signalEcho = `trap 'echo TERM >&4; exit 0' TERM; trap 'echo USR1 >&4; exit 0' USR1; echo ready >&4; read _ <&3`
+
 func TestStopSignal(t *testing.T) {
 	t.Parallel()
-	const script = `trap 'echo TERM >&4; exit 0' TERM; trap 'echo USR1 >&4; exit 0' USR1; echo ready >&4; read _ <&3`
 	tb, terminal := faketb.New(t), newTerminal(t)
-	app := fk.Start(tb).Exec("child", terminal.script(script, ""))
+	app := fk.Start(tb).Exec("child", terminal.script(signalEcho, ""))
 	end := func(want string, stop func()) {
 		require.Equal(t, "ready", terminal.line())
 		stop()
@@ -126,4 +129,27 @@ func TestInvalidStopSignal(t *testing.T) {
 	require.Contains(t, tb.TakeErrors(), "use Crash")
 	k.Go("function", func(context.Context, *fk.Process) error { return nil }).StopSignal(os.Interrupt)
 	require.Contains(t, tb.TakeErrors(), "the function of Go gets no signal")
+}
+
+// replicatingSearch is a search without faults that passes on the controls of each incarnation.
+type replicatingSearch struct {
+	core.Run
+	started chan core.Controls
+}
+
+func (s replicatingSearch) Started(_ core.Process, c core.Controls) { s.started <- c }
+func (replicatingSearch) HasFaults() bool                           { return false }
+func (replicatingSearch) Limit(d time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.Background(), d)
+}
+
+func TestSecondInstanceOfASearchGetsTheStopSignal(t *testing.T) {
+	t.Parallel()
+	search, terminal := replicatingSearch{started: make(chan core.Controls, 2)}, newTerminal(t)
+	k := fk.Start(t, core.Set(func(o *core.Options) { o.Search = search }))
+	app := k.Exec("child", terminal.script(signalEcho, "")).StopSignal(syscall.SIGUSR1)
+	require.Equal(t, "child.2", (<-search.started).Replicate())
+	require.Equal(t, "ready ready", terminal.line()+" "+terminal.line())
+	app.Stop()
+	require.Equal(t, "USR1 USR1", terminal.line()+" "+terminal.line())
 }
