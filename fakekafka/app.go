@@ -204,8 +204,10 @@ func (a *App) fail(err error) {
 		failure := &core.ProcessFailure{Name: a.name, Summary: supervisor.Summary(err), Panic: supervisor.PanicLine(err)}
 		err = symptom.Attach(err, symptom.Symptom{Detail: failure})
 	}
-	if clause := a.unconnected(); clause != "" && errors.As(err, new(supervisor.RestartableError)) {
-		err = fmt.Errorf("%w\n    %s", err, clause)
+	if errors.As(err, new(supervisor.RestartableError)) {
+		if line := a.state().Unconnected("it"); line != "" {
+			err = fmt.Errorf("%w\n    %s", err, line)
+		}
 	}
 	if advice := k.adviceOnError(err); advice != "" {
 		err = fmt.Errorf("%w\n    %s", err, advice)

@@ -24,9 +24,9 @@ import (
 //
 // An incarnation lasts until the child's whole process group has exited, so the child may be a
 // start script. Stop sends SIGTERM to the group, or the signal of [App.StopSignal]. Crash sends SIGKILL,
-// and so do a failure of the child and the death of the test binary. Canceling the context of [exec.CommandContext] stops the
-// application too, in place of the command's Cancel. Exec does not work with [InMemoryNetwork] or
-// the build tag faketime.
+// and so do a failure of the child and the death of the test binary. Canceling the context of
+// [exec.CommandContext] stops the application too, in place of the command's Cancel. Exec does not work
+// with [InMemoryNetwork] or the build tag faketime.
 //
 // On Windows, Stop sends a console break, which Go reports as [os.Interrupt]. It kills the group
 // 2 s later, or at once if the test shares no console with it. That kill does not fail the test.

@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -11,8 +10,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file describes processes for failure messages.
@@ -42,9 +39,9 @@ func (a *App) state() diagnose.Process {
 	}
 	s.Incarnation, s.Address = p.Incarnation(), p.Bootstrap()
 	s.Connected, s.Crashed = p.link.HasConnected(), p.in.Crashed()
-	s.Unconnected = a.unconnected()
-	if s.FatalStop, _ = a.fatalStop.Load().(string); s.FatalStop != "" && runtime.GOOS != "windows" && a.k.audience() == audience.Go {
-		s.StopAdvice = "; if it handles another signal, choose that with StopSignal"
+	s.FatalStop, _ = a.fatalStop.Load().(string)
+	if p.in.ChildHasStarted() && !p.link.MayHaveConnected() {
+		s.AddressIn, _ = p.addressIn.Load().([]string)
 	}
 	if s.Failures == 0 { // otherwise a cause has the count
 		s.State.Restarts = s.Incarnation - 1
@@ -69,24 +66,12 @@ func (a *App) noteFatalStop() string {
 	if stop.Text == "" || a.cleaningUp.Load() {
 		return ""
 	}
-	if m := p.link.Membership(); m != process.Abandoned && (m != process.Unknown || !stop.IsCertain) {
+	m := p.link.Membership()
+	if hasEvidence := m == process.Abandoned || (m == process.Unknown && stop.IsCertain); !hasEvidence {
 		return ""
 	}
 	a.fatalStop.Store(stop.Text)
 	return stop.Text
-}
-
-// unconnected says where a child that has never connected could have found its address, or returns "".
-func (a *App) unconnected() string {
-	p := a.Process()
-	if p == nil || !p.in.ChildHasStarted() || p.link.MayHaveConnected() {
-		return ""
-	}
-	places, ok := p.addressIn.Load().([]string)
-	if !ok {
-		return ""
-	}
-	return fmt.Sprintf("it has not connected to its address %s, which it was given in %s", p.Bootstrap(), textfmt.JoinFirst(places, textfmt.MaxItems))
 }
 
 // describe returns the lines about the application's present state.

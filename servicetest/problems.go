@@ -118,7 +118,7 @@ func (b *testbed) explain(p *report.Problem, about *verdict.Input) {
 		_, _, state := cluster.Explain(w)
 		p.State = state.Lines()
 		if len(p.Message) == 0 { // the message of an assertion already has its causes
-			p.Facts = append(diagnose.FatalStops(cluster.Processes), p.Facts...)
+			p.Facts = append(cluster.FatalStops(""), p.Facts...)
 		}
 	}
 }

@@ -2,7 +2,7 @@ package diagnose
 
 import (
 	"fmt"
-	"slices"
+	"runtime"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/check/instances"
@@ -20,10 +20,10 @@ type Process struct {
 	EndsWaits bool // its failure has failed the test
 	Running   bool // it runs or is about to be restarted
 	// FatalStop is the signal and the exit status of the latest stop that has killed its child, or "".
-	FatalStop  string
-	StopAdvice string // a clause that follows the line about FatalStop
-	// Unconnected is a clause about the address of a child that has never connected, or "".
-	Unconnected string
+	FatalStop string
+	// AddressIn names the variables and arguments with the Address of a child that has never connected.
+	// It is nil for any other process.
+	AddressIn []string
 
 	// These fields describe its latest incarnation.
 	Incarnation int
@@ -56,32 +56,36 @@ func (p Process) DescribeFailures() string {
 	return fmt.Sprintf("%s has failed %s, %s: %s%s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure), p.unconnectedClause())
 }
 
-func (p Process) unconnectedClause() string {
-	if p.Unconnected == "" {
+// Unconnected returns a sentence about the address of a child that has never connected, or "".
+func (p Process) Unconnected(subject string) string {
+	if p.AddressIn == nil {
 		return ""
 	}
-	return "; " + p.Unconnected
+	return fmt.Sprintf("%s has not connected to its address %s, which it was given in %s", subject, p.Address, textfmt.JoinFirst(p.AddressIn, textfmt.MaxItems))
+}
+
+func (p Process) unconnectedClause() string {
+	if p.AddressIn == nil {
+		return ""
+	}
+	return "; " + p.Unconnected("it")
 }
 
 // FatalStops returns a line for each process whose stop has killed it. Such a process has neither
-// flushed, committed nor left its groups, which can fail any later check.
-func FatalStops(all []Process) (lines []string) {
-	for _, p := range all {
-		if p.FatalStop != "" {
+// flushed, committed nor left its groups, which can fail any later check. It considers only the process
+// with a full name, unless that is empty.
+func (c Cluster) FatalStops(only string) (lines []string) {
+	var advice string
+	if runtime.GOOS != "windows" { // it has no other signal
+		advice = c.Broker.Audience.Pick("; if it handles another signal, choose that with StopSignal", "")
+	}
+	for _, p := range c.Processes {
+		if p.FatalStop != "" && (only == "" || only == p.State.FullName) {
 			lines = append(lines, fmt.Sprintf("process %q was ended by %s; it must handle that signal, and close its clients before it exits%s",
-				p.Name, p.FatalStop, p.StopAdvice))
+				p.Name, p.FatalStop, advice))
 		}
 	}
 	return lines
-}
-
-// fatalStops returns the lines of FatalStops that concern a wait.
-func (c Cluster) fatalStops(w Wait) Cause {
-	all := c.Processes
-	if w.Process != "" {
-		all = slices.DeleteFunc(slices.Clone(all), func(p Process) bool { return p.State.FullName != w.Process })
-	}
-	return Possible.Of("processes", FatalStops(all)...)
 }
 
 // absentProcesses lists the processes that have not connected, or are down. It omits those
@@ -102,8 +106,8 @@ func (c Cluster) absentProcesses() []Cause {
 		case !p.Running:
 			down = append(down, who+" was stopped and not started again")
 		case p.Connected:
-		case p.Unconnected != "":
-			unconnected = append(unconnected, who+strings.TrimPrefix(p.Unconnected, "it"))
+		case p.AddressIn != nil:
+			unconnected = append(unconnected, p.Unconnected(who))
 		case p.Incarnation > 1:
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected since its restart: its address is now %s, and the earlier one refuses connections", who, p.Address))
 		case c.InMemory:

@@ -56,7 +56,7 @@ func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) 
 	if w.Group != "" {
 		hints.rank = Certain
 	}
-	all := []Cause{hints, c.fatalStops(w), Certain.Of("scripted members", c.StoppedMembers...)}
+	all := []Cause{hints, Possible.Of("processes", c.FatalStops(w.Process)...), Certain.Of("scripted members", c.StoppedMembers...)}
 	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
 	var events []groups.Event
 	canInspectBroker, isAboutRecords := !c.Closed && !c.Real, w.Mismatch || w.For == Records
