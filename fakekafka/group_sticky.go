@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Moved is a partition whose owner changed.
@@ -78,11 +78,11 @@ func (g *Group) checkSticky() error {
 	label := func(id, name string) string {
 		return display.Name(cmp.Or(members[id].InstanceID, g.k.numbers().Label(g.id, id, name), "nobody"))
 	}
-	var lines []string
-	for _, m := range moved {
-		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s",
+	var moves []string
+	for _, m := range moved[:min(len(moved), maxHints)] {
+		moves = append(moves, fmt.Sprintf("%s-%d: from %s to %s",
 			display.Name(m.Topic), m.Partition, label(m.FromID, m.From), label(m.ToID, m.To)))
 	}
-	return g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s",
-		count(needed, "partition"), len(moved), strings.Join(lines, "\n")))
+	return g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:%s",
+		count(needed, "partition"), len(moved), lines(textfmt.FewOf(moves, len(moved), "partitions"))))
 }

@@ -2,6 +2,7 @@ package fakekafka
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // ReleaseAll ends every pause, isolation, hold and [Group.Lockstep], so that clients can close
@@ -75,7 +77,7 @@ func (k *Cluster) releaseBeforeCleanups() {
 func (k *Cluster) errorf(format string, args ...any) {
 	k.tb.Helper()
 	defer func() { _ = recover() }()
-	k.tb.Errorf(format, args...)
+	k.tb.Errorf("%s", textfmt.Shorten(fmt.Sprintf(format, args...)))
 }
 
 // departedWatch ends EvictDeparted, whose timers could keep a bubble from reporting a deadlock.

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
@@ -50,7 +51,7 @@ func (k *Cluster) reportError(call string, err error) error {
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("fakekafka: %s: %w", call, cmp.Or(k.endedError(), err))
+	err = wait.WithCauses(fmt.Errorf("fakekafka: %s: %w", call, cmp.Or(k.endedError(), err)), nil, nil)
 	if k.tb != nil {
 		k.tb.Helper()
 		k.fail(err)

@@ -48,20 +48,21 @@ func (e *evaluation) errorOf(err error, began time.Time) error {
 	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(e.Ended(), err))
 }
 
-// WithCauses puts lines below the first line of an error, and more at its end.
+// WithCauses puts lines below the first line of an error, and more at its end. Like WithSuffix, it
+// bounds the length of the text.
 func WithCauses(err error, below, atEnd []string) error {
 	first, rest, more := strings.Cut(err.Error(), "\n")
 	if more {
 		rest = "\n" + rest
 	}
-	text := first + textfmt.Lines(below) + rest + textfmt.Lines(atEnd)
+	text := textfmt.Shorten(first + textfmt.Lines(below) + rest + textfmt.Lines(atEnd))
 	return &explained{func() string { return text }, err}
 }
 
 // WithSuffix extends the text of an error. It calls suffix when the text is first read, so a test that
 // only polls a context form does not pay for it. Wrapping the result with fmt.Errorf reads the text.
 func WithSuffix(err error, suffix func() string) error {
-	return &explained{sync.OnceValue(func() string { return err.Error() + suffix() }), err}
+	return &explained{sync.OnceValue(func() string { return textfmt.Shorten(err.Error() + suffix()) }), err}
 }
 
 type explained struct {
