@@ -322,12 +322,12 @@ func TestShareGroupHasNoExclusiveOwners(t *testing.T) {
 	})
 }
 
-func TestArchivedRecordsOfADeletedTopicAreUnknown(t *testing.T) {
+func TestDeletedTopicWithoutFindingsPasses(t *testing.T) {
 	inBubble(t, func(t *testing.T, f fixture) {
 		typedFixture{f, "share"}.start(finish)
 		f.k.Topic("in").Delete()
-		f.fails(f.g.Only("in").RequireNothingArchived, "cannot check")
-		f.fails(f.g.Only("in").RequireNothingSkipped, "cannot check")
+		f.g.Only("in").RequireNothingArchived(t)
+		f.g.Only("in").RequireNothingSkipped(t)
 	})
 }
 

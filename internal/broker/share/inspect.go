@@ -59,12 +59,12 @@ func partOf(r sharepartition.Range, s ledger.Span) sharepartition.Range {
 
 // Archived describes the records that the group has given up on, or may have.
 func (m *Manager) Archived(group string, only ledger.Topics) []string {
-	return m.collect(group, only, (*partition).archivedTexts)
+	return append(m.past[group].archived.list(only), m.collect(group, only, (*partition).archivedTexts)...)
 }
 
 // Skipped describes the records that the group has passed over without a delivery.
 func (m *Manager) Skipped(group string, only ledger.Topics) []string {
-	return m.collect(group, only, (*partition).skippedTexts)
+	return append(m.past[group].skipped.list(only), m.collect(group, only, (*partition).skippedTexts)...)
 }
 
 // LetterProblems describes the dropped dead letters for a topic or for a misspelling of its name,
@@ -86,12 +86,6 @@ func (m *Manager) LetterProblems(topic string) (texts []string) {
 }
 
 func (m *Manager) collect(group string, only ledger.Topics, of func(*partition, metadata.Locked) []string) (texts []string) {
-	past := m.ownershipOf(group)
-	for _, topic := range only {
-		if _, wasRead := past.Deletion(topic); wasRead && past.IsShare() && !m.Meta.HasTopic(topic) {
-			texts = append(texts, "cannot check: the group's state of "+display.Name(topic)+" was deleted with the topic")
-		}
-	}
 	for _, p := range m.groups[group].sorted() {
 		if only.Covers(p.source.Topic) {
 			p.locked(func(l metadata.Locked) { texts = append(texts, of(p, l)...) })

@@ -55,7 +55,8 @@ type Manager struct {
 
 	// The remaining fields belong to the control loop.
 	groups   map[string]*group
-	perNode  map[int32]int // the number of sessions
+	past     map[string]pastFindings // by group
+	perNode  map[int32]int           // the number of sessions
 	timers   timerHeap
 	sequence int // of the latest share-partition
 }
@@ -76,10 +77,13 @@ type partitionKey struct {
 
 // New returns a manager that follows the cluster's metadata, configs and groups.
 func New(d Deps) *Manager {
-	m := &Manager{Deps: d, groups: map[string]*group{}, perNode: map[int32]int{}}
+	m := &Manager{Deps: d, groups: map[string]*group{}, past: map[string]pastFindings{}, perNode: map[int32]int{}}
 	d.Meta.Subscribe(m.metadataChanged)
 	d.Meta.SubscribeConfigs(m.configChanged)
-	d.Groups.OnGroupDeleted(m.dropUninitialized)
+	d.Groups.OnGroupDeleted(func(id string) {
+		delete(m.past, id)
+		m.dropUninitialized(id)
+	})
 	return m
 }
 
@@ -184,6 +188,7 @@ func (m *Manager) metadataChanged(time.Time) {
 	snapshot := m.Meta.Load()
 	for _, p := range m.all() {
 		if snapshot.TopicByID(p.source.TopicID) == nil {
+			m.keepFindings(p)
 			m.drop(p)
 		} else {
 			p.mu.Lock()
