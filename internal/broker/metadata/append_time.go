@@ -1,6 +1,10 @@
 package metadata
 
-import "github.com/fakekafka/fakekafka/partitionlog"
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
 
 // farAheadMs is the default of message.timestamp.after.max.ms since Kafka 4.0.
 const farAheadMs = 3_600_000
@@ -20,6 +24,21 @@ func (st *Store) appendTime(l *partitionlog.Log, now int64, batch []byte) int64 
 	isAhead := max(first, b.MaxTimestamp()) >= manual+farAheadMs
 	if cfg.TimestampType == partitionlog.LogAppendTime || (isTooOld && !isAhead) {
 		return min(now, manual)
+	}
+	return now
+}
+
+// testAppendTime returns the time to pass to appendTime for a batch of the test. That is RecordTime. While a manual clock is
+// in the future, wall-clock time takes its place for a batch that is valid only as a client's.
+func (st *Store) testAppendTime(cfg partitionlog.Config, batch []byte) int64 {
+	now, wall := st.Clock.RecordTime().UnixMilli(), time.Now().UnixMilli()
+	if !st.Clock.Manual() || cfg.TimestampType == partitionlog.LogAppendTime {
+		return now
+	}
+	first := partitionlog.Batch(batch).BaseTimestamp()
+	isTooOld := func(at int64) bool { return first >= 0 && at-first > cfg.TimestampBeforeMaxMs }
+	if isTooOld(now) && !isTooOld(wall) && first-wall <= min(cfg.TimestampAfterMaxMs, farAheadMs) {
+		return wall
 	}
 	return now
 }

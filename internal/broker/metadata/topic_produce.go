@@ -36,9 +36,8 @@ func (st *Store) ProduceInTransaction(name string, index int32, rec partitionlog
 	if err != nil {
 		return err
 	}
-	now := st.Clock.RecordTime().UnixMilli()
 	code := p.Update(func(l *partitionlog.Log) wire.Code {
-		now := st.appendTime(l, now, batch)
+		now := st.appendTime(l, st.testAppendTime(l.Config(), batch), batch)
 		verified, _ := l.BeginVerification(now, batch, 0)
 		// This origin needs no sequence numbers.
 		_, e := l.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator, Verification: verified})
@@ -72,10 +71,7 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	if err := st.checkRoom(name); err != nil {
 		return nil, err
 	}
-	now := st.Clock.RecordTime().UnixMilli()
-	p.mu.Lock()
-	cfg := p.log.Config()
-	p.mu.Unlock()
+	cfg := p.logConfig()
 	batches, err := buildBatches(recs, min(cfg.MaxMessageBytes, cfg.SegmentBytes))
 	if err != nil {
 		return nil, err
@@ -88,6 +84,7 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	var duplicate []byte // an append can change its batch
 	for _, batch := range batches[firstChecked:] {
 		duplicate = append(duplicate[:0], batch...)
+		now := st.testAppendTime(cfg, batch)
 		empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
 		o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}
 		if _, e := empty.Append(st.appendTime(empty, now, batch), duplicate, o); e != nil {
@@ -105,9 +102,9 @@ func (st *Store) AppendBatches(name string, index int32, batches [][]byte) (firs
 	}
 	scratch := st.Codecs.Get().(*partitionlog.Codecs)
 	defer st.Codecs.Put(scratch)
-	now := st.Clock.RecordTime().UnixMilli()
+	cfg := p.logConfig()
 	for i, batch := range batches {
-		res, e := p.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch})
+		res, e := p.Append(st.testAppendTime(cfg, batch), batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch})
 		switch {
 		case e != nil && i > 0:
 			return 0, fmt.Errorf("%w; %w", rejectedRecords(name, index, e), ErrPartialWrite)
@@ -119,6 +116,12 @@ func (st *Store) AppendBatches(name string, index int32, batches [][]byte) (firs
 		p.noteInput(res.LastOffset)
 	}
 	return first, nil
+}
+
+func (p *Partition) logConfig() partitionlog.Config {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.log.Config()
 }
 
 // openPartition finds a partition of a cluster that has not been closed.

@@ -22,7 +22,7 @@ func (st *Store) CheckRecord(topic string, r partitionlog.Record) error {
 	if err != nil {
 		return err
 	}
-	now := st.Clock.RecordTime().UnixMilli()
+	now := st.testAppendTime(cfg, batch)
 	empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
 	_, rejected := empty.Append(st.appendTime(empty, now, batch), batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs})
 	if rejected == nil {
