@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -19,7 +20,9 @@ type copier struct {
 func joinCopier(t *testing.T, k *fk.Cluster) copier {
 	m := k.Join("billing", fk.Member{ClientID: "worker", Topics: []string{"orders"}})
 	k.Group("billing").AwaitStable(t, 1)
-	return copier{m, dialRaw(t, k, "worker")}
+	conn := dialRaw(t, k, "worker")
+	conn.Do(&kmsg.OffsetFetchRequest{Version: 7, Group: "billing"}) // as each client does after an assignment
+	return copier{m, conn}
 }
 
 func (c copier) fetch(offset int64) {

@@ -21,7 +21,7 @@ func TestLagFailureNamesItsCause(t *testing.T) {
 		consume func(*fk.Cluster, *rawMember) // the log has three records
 		want    string
 	}{
-		"starts at the end": {func(_ *fk.Cluster, m *rawMember) { fetch(m, 3) }, "includes skipped records"},
+		"starts at the end": {func(_ *fk.Cluster, m *rawMember) { fetchOffsets(m); fetch(m, 3) }, "includes skipped records"},
 		"never commits":     {func(_ *fk.Cluster, m *rawMember) { fetch(m, 0) }, "no commit yet"},
 		"has committed past a skip": {func(k *fk.Cluster, m *rawMember) {
 			fetch(m, 3)

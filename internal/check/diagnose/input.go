@@ -25,7 +25,7 @@ type Lag struct {
 	Dropped []string           // topics that no member subscribes to
 	Skipped []string           // skipped records that no commit has passed
 	Short   []string           // commits that are one short
-	Unread  []string           // records that their owner has not fetched
+	Unread  []string           // records that their owner has not fetched, or is not known to have
 	Ignored []string           // the advice to use Only
 	AllSent bool               // the group has been sent all records of its lag
 	// Explained means that Dropped, Skipped and Short account for all of the lag.
@@ -63,10 +63,14 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag), g.position(lag)})
 }
 
-// SkipText describes skipped records, with the remedy if the group started at the latest offset.
+// SkipText describes skipped records, with the cause and the remedy if the owner moved to the log end.
 func SkipText(f ledger.Finding, library *clientprofile.Library) string {
-	if f.AtLatest {
+	switch {
+	case f.AtLatest:
 		return display.OneLine(f.Text) + earliestAdvice(library)
+	case f.BySeek:
+		return display.OneLine(f.Text) + "; the owner has moved to the log end without asking for its committed offset, as a seek does; " +
+			"a client looks that end up later, so produce only once the group is fetching"
 	}
 	return display.OneLine(f.Text)
 }

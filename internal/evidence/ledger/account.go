@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -40,6 +41,8 @@ type account struct {
 
 	isolation   isolation   // of the latest owner that fetched
 	groupLevels *seenLevels // shared by the group's accounts
+
+	offsetsFetched *atomic.Uint64 // the group's
 
 	committed int64 // -1 if there is no committed offset
 	withinLog int64 // the latest committed offset that was not beyond the log end
@@ -112,7 +115,7 @@ func (g *Group) withAccount(tp TopicPartition, cause model.EventKind, fn func(*a
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause model.EventKind, log Log) *account {
 	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, redirected: -1, staleEpoch: -1, starts: noStarts()}
-	a.groupLevels = g.levels
+	a.groupLevels, a.offsetsFetched = g.levels, g.offsetsFetched
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
 		g.l.accounts[tp.Topic] = map[*account]*Group{}

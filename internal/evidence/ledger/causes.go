@@ -15,6 +15,7 @@ type causes struct {
 	change  offsetChange // zero once a consumer has committed again
 	lastEnd periodEnd
 	commit  epochCommit // see NoteCommitEpoch
+	rewind  rewind      // zero once the committed offset is back where it was
 
 	resent, missed Finding // the latest of each; Text is "" if there is none
 }
@@ -37,6 +38,25 @@ func (c offsetChange) String() string {
 		what = fmt.Sprintf("was set to %d from outside the group", c.to)
 	}
 	return fmt.Sprintf("the committed offset %d %s", c.from, what)
+}
+
+// rewind is a consumer's commit of a lower offset.
+type rewind struct {
+	client   string
+	from, to int64
+}
+
+// noteRewind must be called before a consumer's commit is applied to the account.
+func (a *account) noteRewind(e *model.Event, log Log) {
+	switch r := &a.causes.rewind; {
+	case e.Offset >= r.from && e.Offset >= a.committed:
+		*r = rewind{}
+	case e.Offset < a.commitBase(log) && a.committed > r.from:
+		*r = rewind{e.ClientID, a.committed, e.Offset}
+		if r.client == "" && a.last != nil { // the end of a transaction names no client
+			r.client = a.last.client.Name
+		}
+	}
 }
 
 // epochCommit is a committed offset with its leader epoch.
@@ -86,14 +106,15 @@ func (h periodEnd) String() string {
 }
 
 // noteOffsetChange must be called before an event about offsets is applied to the account.
-func (a *account) noteOffsetChange(e *model.Event) {
+func (a *account) noteOffsetChange(e *model.Event, log Log) {
 	isCommit := e.Kind == model.EventCommitted
 	switch {
 	case e.Kind == model.EventOffsetsPending || e.Kind == model.EventOffsetsAborted:
 	case isCommit && (e.Member != "" || e.Cause != ""): // by a member or a transaction
 		a.causes.change = offsetChange{}
+		a.noteRewind(e, log)
 	case a.committed >= 0 && (!isCommit || e.Offset != a.committed):
-		a.causes.change = offsetChange{e.Kind, e.At, a.committed, e.Offset}
+		a.causes.change, a.causes.rewind = offsetChange{e.Kind, e.At, a.committed, e.Offset}, rewind{}
 	}
 }
 
@@ -118,7 +139,7 @@ func (g *Group) reopenAccounts(deletion *model.Event) {
 	for _, tp := range sortedPartitions(g.accounts) {
 		old := g.accounts[tp]
 		old.p.mu.Lock()
-		old.noteOffsetChange(deletion)
+		old.noteOffsetChange(deletion, nil) // only a commit needs the log
 		p, change, floor, restoredEnd := old.p, old.causes.change, old.floor, old.restoredEnd
 		old.p.mu.Unlock()
 		g.closeAccount(tp)
@@ -167,6 +188,9 @@ func (a *account) explainPosition(r *reader, offset int64, log Log) {
 		c.resent = finding(log.Now(), "%s was read again from offset %d, because the commit of offset %d has leader epoch %d, which ends "+
 			"at offset %d; a client takes that for a truncation, so commit the leader epoch of the record, or -1",
 			a.label(), offset, a.committed, c.commit.epoch, log.EpochEnd(c.commit.epoch))
+	case isStart && offset == a.committed && hasRecords(Span{offset, min(sent, c.rewind.from)}):
+		c.resent = finding(log.Now(), "%s was read again from offset %d, because %.100q had moved the committed offset back from %d to %d; "+
+			"commit the offset after the last handled record, and never a lower one", a.label(), offset, c.rewind.client, c.rewind.from, c.rewind.to)
 	case followsCommit && hasRecords(again):
 		c.resent = finding(log.Now(), "%s was read again from offset %d, because %s before it committed %s",
 			a.label(), offset, c.lastEnd, spans{again})

@@ -29,7 +29,7 @@ func (g *Group) applyOffsets(e *model.Event) {
 		g.withAccount(tp, e.Kind, func(a *account, log Log) {
 			contested := slices.ContainsFunc(a.pending, func(p pendingOffset) bool { return p.offset == e.Offset && p.client != e.ClientID })
 			g.checkHandled(a, e, log)
-			a.noteOffsetChange(e)
+			a.noteOffsetChange(e, log)
 			switch e.Kind {
 			case model.EventOffsetsPending:
 				// Before KIP-447 a transactional commit named no member.

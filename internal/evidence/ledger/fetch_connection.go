@@ -42,7 +42,7 @@ func (a *account) isUnfetchedSince(memberID string, at time.Time) bool {
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
 	o := a.owner
-	return o != nil && o.member == memberID && !o.at.After(at) && *a.ownerStart == noStart
+	return o != nil && o.member == memberID && !o.at.After(at) && *a.ownerStart == noStart && !a.onlyUnattributed()
 }
 
 // hasReader reports whether one of a member's readers matches.

@@ -1,6 +1,9 @@
 package ledger
 
-import "sync/atomic"
+import (
+	"slices"
+	"sync/atomic"
+)
 
 // Activity follows the Fetch requests of one connection. An idle fetch session does not read its
 // partitions, so their readers cannot tell by themselves whether the client still fetches.
@@ -155,4 +158,16 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp, at Ins
 		}
 	})
 	return ok, hint
+}
+
+// IsUnattributed reports whether a member's partition has fetches that may or may not be the member's.
+func (g *Group) IsUnattributed(memberID string, tp TopicPartition) bool {
+	a := g.accounts[tp]
+	if a == nil {
+		return false
+	}
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	isAmbiguous := func(r *reader) bool { return r.current() && !r.src.isDropped() && r.attribution() == ambiguous }
+	return a.owner != nil && a.owner.member == memberID && (a.onlyUnattributed() || slices.ContainsFunc(a.readers, isAmbiguous))
 }

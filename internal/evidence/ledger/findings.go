@@ -27,6 +27,9 @@ type Finding struct {
 	Backwards bool
 	// AtLatest means that a group without a commit skipped records by starting at the log end.
 	AtLatest bool
+	// BySeek means that an owner moved to the log end without having asked for its committed offset. It
+	// has therefore made no offset reset.
+	BySeek bool
 }
 
 // findings keeps the first maxFindings findings and counts the rest.

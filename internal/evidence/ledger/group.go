@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -20,6 +21,10 @@ type Group struct {
 	used     bool   // see IsUsed
 	only     Topics // set in a view; see Only
 
+	ownerChanges   uint64
+	offsetsFetched *atomic.Uint64 // 1 + Ledger.Seq at the latest OffsetFetch, or 0
+
+	topics   map[string]bool // under which Ledger.owners lists it
 	accounts map[TopicPartition]*account
 	levels   *seenLevels
 	rejected rejectedCommits
@@ -32,9 +37,29 @@ type Group struct {
 }
 
 func newGroup(l *Ledger, id string) *Group {
-	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}, levels: new(seenLevels)}
+	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}, levels: new(seenLevels), offsetsFetched: new(atomic.Uint64)}
 	g.Ownership = ownership.NewGroup(id, l.env, observer{g})
+	g.Ownership.OnTopic = g.noteTopic
 	return g
+}
+
+// noteTopic lists the group in Ledger.owners.
+func (g *Group) noteTopic(name string) {
+	if g.l.owners[name] == nil {
+		g.l.owners[name] = map[string]bool{}
+	}
+	if g.topics == nil {
+		g.topics = map[string]bool{}
+	}
+	g.l.owners[name][g.id], g.topics[name] = true, true
+}
+
+// forgetTopic undoes noteTopic.
+func (g *Group) forgetTopic(name string) {
+	delete(g.topics, name)
+	if delete(g.l.owners[name], g.id); len(g.l.owners[name]) == 0 {
+		delete(g.l.owners, name)
+	}
 }
 
 // setType starts a new model of ownership if the group's type differs from the known one. The ID of a
@@ -46,6 +71,9 @@ func (g *Group) setType(isShare bool) {
 		g.Ownership = ownership.NewShareGroup(g.id, g.l.env, g.l.Stamp)
 	default:
 		g.Ownership = ownership.NewGroup(g.id, g.l.env, observer{g})
+	}
+	if g.Ownership.OnTopic == nil {
+		g.Ownership.OnTopic = g.noteTopic
 	}
 }
 
@@ -74,6 +102,9 @@ func (g *Group) apply(e *model.Event, from *ownership.Sender) {
 // NoteUse records that a client has committed or fetched the group's offsets.
 func (g *Group) NoteUse() { g.used = true }
 
+// NoteOffsetFetch records that a client has fetched the group's offsets.
+func (g *Group) NoteOffsetFetch() { g.offsetsFetched.Store(g.l.Seq() + 1) }
+
 // IsUsed reports whether the group has had a member, or a client has committed or fetched its offsets. It
 // is false for a group that only the test has created.
 func (g *Group) IsUsed() bool { return g.used }
@@ -90,6 +121,8 @@ type observer struct{ *Group }
 func (o observer) Stamp() Stamp { return o.l.Stamp() }
 
 func (o observer) OwnerChanged(tp TopicPartition, cause model.EventKind) {
+	o.ownerChanges++
+	o.l.ownerChanges++
 	o.withAccount(tp, cause, func(*account, Log) {})
 }
 

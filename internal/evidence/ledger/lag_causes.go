@@ -14,6 +14,8 @@ type LagEvidence struct {
 	// CommittedPastRecords means that a consumer committed the log end offset, or all that the
 	// group has fetched.
 	CommittedPastRecords bool
+	// Unattributed says why the fetches that may be the owner's do not count for it, or is "".
+	Unattributed string
 }
 
 // LagEvidence returns the evidence for a partition.
@@ -28,6 +30,9 @@ func (g *Group) LagEvidence(tp TopicPartition) (e LagEvidence) {
 		if f, ok := a.evaluateSkip(s); ok && !f.Uncertain && s.offset > max(a.committed, e.SkippedTo) {
 			e.SkippedTo, e.Skip = s.offset, f
 		}
+	}
+	if a.owner != nil && a.onlyUnattributed() {
+		e.Unattributed = a.unattributedText(a.owner.client)
 	}
 	reach := a.reach
 	for _, r := range a.readers {

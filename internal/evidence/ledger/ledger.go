@@ -129,6 +129,9 @@ type Ledger struct {
 	groups  map[string]*Group
 	reports concurrent.Map // group ID to *reports; any goroutine may use it
 
+	ownerChanges uint64 // of all groups
+
+	owners     map[string]map[string]bool     // the IDs of the groups that may have owned a topic
 	accounts   map[string]map[*account]*Group // the open ones, by topic
 	deleted    []string                       // oldest first; a group is listed once for each deletion
 	tombstones map[string]tombstone           // of the groups in deleted
@@ -137,7 +140,7 @@ type Ledger struct {
 // New returns an empty Ledger.
 func New(env Env) *Ledger {
 	return &Ledger{
-		env: env, groups: map[string]*Group{},
+		env: env, groups: map[string]*Group{}, owners: map[string]map[string]bool{},
 		accounts: map[string]map[*account]*Group{}, tombstones: map[string]tombstone{},
 	}
 }
@@ -197,6 +200,15 @@ func (l *Ledger) Ownership(group string) *ownership.Group {
 	return nil
 }
 
+// OwnerChanges counts the changes of a partition's owner in a group. For an unknown group, such as "", it
+// counts those in all groups.
+func (l *Ledger) OwnerChanges(group string) uint64 {
+	if g := l.groups[group]; g != nil {
+		return g.ownerChanges
+	}
+	return l.ownerChanges
+}
+
 // Groups yields the IDs of the known groups in no particular order.
 func (l *Ledger) Groups() iter.Seq[string] { return maps.Keys(l.groups) }
 
@@ -206,15 +218,16 @@ func (l *Ledger) TopicsChanged(names []string, now time.Time) {
 		return
 	}
 	var affected []string
-	for id, g := range l.groups {
-		if slices.ContainsFunc(names, g.Ownership.HasOwned) {
-			affected = append(affected, id)
-		}
+	for _, name := range names {
+		affected = slices.AppendSeq(affected, maps.Keys(l.owners[name]))
 	}
 	sorted.Sort(affected) // the history must be repeatable
-	for _, id := range affected {
+	for _, id := range slices.Compact(affected) {
+		g := l.groups[id]
 		for _, name := range names {
-			l.groups[id].Ownership.TopicChanged(name, now)
+			if g.Ownership.TopicChanged(name, now); !g.Ownership.HasOwned(name) {
+				g.forgetTopic(name)
+			}
 		}
 	}
 	for _, name := range names {

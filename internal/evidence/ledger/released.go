@@ -28,6 +28,36 @@ func (p *Partition) Released(done <-chan struct{}, name string) (released bool) 
 	return released
 }
 
+// Member identifies a member of a group.
+type Member struct{ Group, ID string }
+
+// FetchedFor returns the members for which a connection may have fetched the partition. done is the
+// connection's [Conn.Done].
+func (p *Partition) FetchedFor(done <-chan struct{}) (members []Member) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for key, src := range p.sources {
+		for _, r := range src.readers {
+			if key.conn.Done == done && r.attribution() != foreign {
+				members = append(members, Member{r.a.group, r.period.member})
+			}
+		}
+	}
+	return members
+}
+
+// HaveHandedOver reports whether each of the members is still in its group, in which another member owns
+// a partition. It is false if there are no members.
+func (l *Ledger) HaveHandedOver(members []Member, tp TopicPartition) bool {
+	for _, m := range members {
+		g := l.Ownership(m.Group)
+		if g == nil || g.Client(m.ID) == nil || g.Owner(tp) == nil || g.Owner(tp).Member == m.ID {
+			return false
+		}
+	}
+	return len(members) > 0
+}
+
 func hasName[V any](byClient map[Client]V, name string) bool {
 	for client := range byClient {
 		if client.Name == name {

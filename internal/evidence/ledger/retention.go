@@ -35,6 +35,9 @@ func (l *Ledger) retainDeleted(id string) {
 	}
 	if g := l.groups[old]; g != nil {
 		g.closeAccounts() // a transaction can end after its group was deleted
+		for name := range g.topics {
+			g.forgetTopic(name)
+		}
 		delete(l.groups, old)
 	}
 	l.forgetReports(old)

@@ -17,6 +17,7 @@ type skip struct {
 	change    offsetChange
 	beyondEnd bool // the committed offset was beyond the log end
 	toEnd     bool // offset was the log end
+	unasked   bool // the group had not fetched its offsets since the owner got the partition
 	leftover  bool // see mayBeLeftover
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
@@ -46,7 +47,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 	}
 	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit, change: a.causes.change}
 	s.beyondEnd, s.toEnd = a.committed > log.Bounds().To, offset == log.Bounds().To
-	s.leftover = r.mayBeLeftover()
+	s.leftover, s.unasked = r.mayBeLeftover(), a.offsetsFetched.Load() <= r.period.since.Seq
 	for _, gap := range gaps {
 		found := false
 		for records := range log.Records(gap) {
@@ -134,7 +135,8 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		} else if s.change.kind != "" {
 			committed = s.change.String()
 		}
-		f.Uncertain, f.AtLatest = false, s.toEnd && s.stale <= 0 && s.committed < 0
+		f.Uncertain, f.BySeek = false, s.toEnd && s.unasked
+		f.AtLatest = s.toEnd && !s.unasked && s.stale <= 0 && s.committed < 0
 		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
 			a.label(), s.offset, count, certain, committed)
 	}

@@ -12,6 +12,9 @@ import (
 
 // Group tracks the owners of all partitions in one consumer group.
 type Group struct {
+	// OnTopic, if set, is called when HasOwned becomes true for a topic.
+	OnTopic func(name string)
+
 	id       string
 	env      Env
 	observer Observer

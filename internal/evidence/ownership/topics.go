@@ -101,6 +101,9 @@ func (g *Group) partition(name string, index int32) *partition {
 		t = &topic{name: name, partitions: map[int32]*partition{}}
 		t.id, _ = g.env.Topic(name)
 		g.topics[name] = t
+		if g.OnTopic != nil {
+			g.OnTopic(name)
+		}
 	}
 	p := t.partitions[index]
 	if p == nil {
