@@ -243,11 +243,28 @@ func TestAdviceOnMembers(t *testing.T) {
 			assert.NoError(x, x.g.Member(x.joinAt(x.k.Bootstrap(), ifFixed(x, "a", "")).id).Pause())
 		},
 		"give each client its own, or run each instance": func(x *adviceRun) {
+			x.start()
+			hung := x.join(fk.Member{ClientID: "a"})
+			x.k.Join("audit", fk.Member{ClientID: ifFixed(x, "b", "a"), Topics: []string{"orders"}})
+			x.g.Member(hung.ID()).Pause()
+			x.k.FastForward(46 * time.Second)
+			x.k.Group("audit").AwaitStable(x, 1)
+		},
+		"give each client its own client.id, run each": func(x *adviceRun) {
 			x.start().AddPartitions(1)
 			hung := x.join(fk.Member{ClientID: "a"})
 			x.join(fk.Member{ClientID: ifFixed(x, "b", "a")})
 			x.g.AwaitStable(x, 2)
 			x.g.Member(hung.ID()).Pause()
+			x.k.FastForward(46 * time.Second)
+			x.g.AwaitStable(x, 1)
+		},
+		"or use Pause(GroupTraffic)": func(x *adviceRun) {
+			x.start().AddPartitions(1)
+			hung := x.join(fk.Member{ClientID: "a"})
+			x.join(fk.Member{ClientID: "a"})
+			x.g.AwaitStable(x, 2)
+			x.g.Member(hung.ID()).Pause(ifFixed(x, fk.GroupTraffic, fk.Everything))
 			x.k.FastForward(46 * time.Second)
 			x.g.AwaitStable(x, 1)
 		},

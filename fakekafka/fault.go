@@ -291,6 +291,9 @@ func (f *FaultRule) validate(a fault.Action) error {
 // AddPartitionsToTxn fails, the others get OPERATION_NOT_ATTEMPTED.
 //
 // Fail rejects a code that Kafka never returns for the API, unless the rule is Forced.
+//
+// An error of a fetch session or a share session also invalidates that session, so a repeat of the request
+// fails too. Unless the rule is Forced, it selects only a request that continues a session.
 func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
 	f.k.helper.Helper()
 	c := wire.Code(code)

@@ -7,14 +7,15 @@ import (
 	"testing"
 )
 
-// Count returns the number of requests that the rule has acted on.
+// Count returns the number of requests that the rule has acted on. It never goes down.
 func (f *FaultRule) Count() int {
 	f.k.catchUp()
 	return f.rule.Acted()
 }
 
-// Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts when it arrives,
-// so its hook may still be running and its response may not have been sent.
+// Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts before it is
+// handled, so its hook may still be running and its response may not have been sent. Fail, FailReply
+// and LoseReply count a request only when it has passed all later rules, such as a Hold or a Delay.
 func (f *FaultRule) Counted(ctx context.Context, n int) error {
 	what := fmt.Sprintf("%s to act on %s", f.name, count(n, "request"))
 	if err := f.checkCount(n); err != nil {

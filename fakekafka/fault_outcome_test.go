@@ -1,6 +1,7 @@
 package fakekafka_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -102,7 +103,7 @@ func TestRulesWithTheSameOutcomeShareARequestUnlessBothAreLimited(t *testing.T) 
 	}
 }
 
-func TestRuleCountsARequestAtItsArrival(t *testing.T) {
+func TestRuleIsReservedAtARequestsArrival(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		rule := k.On(fk.Produce).FailReply(fk.RequestTimedOut)
@@ -110,9 +111,11 @@ func TestRuleCountsARequestAtItsArrival(t *testing.T) {
 		k.On(fk.Produce).Partition(1).Optional().Fail(fk.NotEnoughReplicas)
 		client, req := dialRaw(t, k, "c"), produceTo(t, "orders", 0)
 		client.Send(req)
-		rule.AwaitCount(t, 1)
+		hold.Await(t)
+		require.ErrorContains(t, checkNow(func(ctx context.Context) error { return rule.Counted(ctx, 1) }), "waits at a later rule")
 		rule.Remove()
 		hold.Release()
+		require.Equal(t, 1, rule.Count())
 		require.Equal(t, codes{0: fk.RequestTimedOut}, producedCodes(client.Receive(req)))
 	}, fk.Topic("orders", 2))
 }

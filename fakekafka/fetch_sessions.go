@@ -114,6 +114,10 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 // is out of use if its client has disconnected, or if each of its partitions was deleted, was taken
 // from the client in a rebalance, or is now fetched by that client from another broker.
 //
+// It also passes for a client that no longer needs the broker: each partition of its session was deleted,
+// has gone to another member of its group, or is fetched from another broker. A client that has closed or
+// has left its group since the eviction fails the wait.
+//
 // It fails at once if no session was evicted, as with clients that use none.
 //
 // It also fails if a client has paused all partitions of a session, because the client then has no

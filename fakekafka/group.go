@@ -170,20 +170,29 @@ func (k *Cluster) progress() *progress.Checker {
 }
 
 // untilMembers waits for a state of the group's members. In lockstep, it lets the group grow to size,
-// unless that is coordinator.AnySize.
-func (g *Group) untilMembers(ctx context.Context, size int, joiners *progress.Joiners, wanted string, check func() (ok bool, got string)) error {
+// unless that is coordinator.AnySize. check uses c.
+func (g *Group) untilMembers(ctx context.Context, c *progress.Checker, size int, joiners *progress.Joiners, wanted string, check func() (ok bool, got string)) error {
 	return g.k.waits.Until(ctx, wait.Spec{
-		Wanted: wanted, Check: wait.Condition(check), Group: g.id, Size: &size, AwaitsSearch: true, Joiners: joiners,
+		Wanted: wanted, Check: wait.Condition(check), Group: g.id, Size: &size, AwaitsSearch: true, Checker: c, Joiners: joiners,
 	})
 }
 
-// untilLasting waits for an assignment of the named members that no control call is about to change.
-func (g *Group) untilLasting(ctx context.Context, wanted string, check func() (ok bool, got string), members ...string) error {
+// assignmentCheck evaluates a condition on the members' partitions. It may omit got unless c explains.
+type assignmentCheck func(c *progress.Checker) (ok bool, got string)
+
+// untilLasting waits for an assignment of the named members that no restart or control call is about to change.
+func (g *Group) untilLasting(ctx context.Context, wanted string, check assignmentCheck, members ...string) error {
 	c := g.k.progress()
-	return g.untilMembers(ctx, coordinator.AnySize, nil, wanted, func() (bool, string) {
-		ok, got := check()
+	return g.untilMembers(ctx, c, coordinator.AnySize, nil, wanted, func() (bool, string) {
+		ok, got := check(c)
 		return c.Lasting(g.id, ok || g.settledAfterGuests(members...), got)
 	})
+}
+
+// checkAssignmentNow is checkMembersNow for an assignmentCheck.
+func (g *Group) checkAssignmentNow(wanted string, check assignmentCheck) error {
+	c := g.k.progress()
+	return g.checkMembersNow(wanted, func() (bool, string) { return check(c) })
 }
 
 // Stable waits until the group is stable with n members; the context bounds the wait.
@@ -196,7 +205,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	}
 	c := g.k.progress()
 	wanted := "a stable group of " + count(n, "member")
-	err := g.untilMembers(ctx, n, c.Replacements(g.id, n), wanted, func() (bool, string) { return c.Stable(g.id, n) })
+	err := g.untilMembers(ctx, c, n, c.Replacements(g.id, n), wanted, func() (bool, string) { return c.Stable(g.id, n) })
 	return g.explain(err, diagnose.Wait{For: diagnose.Members, Size: n, ExactSize: true})
 }
 

@@ -68,7 +68,7 @@ func membersByName(s GroupState) map[string][]MemberState {
 }
 
 // matches reports whether the group has the wanted assignment, and returns a diff with one line per
-// name. It runs on the control loop.
+// name. For a large assignment, it lists only the first names that differ. It runs on the control loop.
 func (g *Group) matches(want Assignment, s GroupState) (bool, string) {
 	ok, listed := true, false
 	var lines []string
@@ -101,7 +101,12 @@ func (g *Group) matches(want Assignment, s GroupState) (bool, string) {
 		}
 		same, got := g.compareOwned(s, members, want[name])
 		ok = ok && same
-		lines = append(lines, fmt.Sprintf("    %s: %s", display.Name(name), got))
+		if isListed := !same || len(want) <= diagnose.MaxMembers; isListed {
+			lines = append(lines, fmt.Sprintf("    %s: %s", display.Name(name), got))
+		}
+	}
+	if more := len(lines) - diagnose.MaxMembers; more > 0 {
+		lines = append(lines[:diagnose.MaxMembers], fmt.Sprintf("    … and %d more that differ", more))
 	}
 	unwanted := 0
 	for _, m := range g.k.numbers().Group(s).Members {
@@ -145,14 +150,19 @@ func (g *Group) compareOwned(s GroupState, members []MemberState, want map[strin
 	return false, got
 }
 
-func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
-	return func() (bool, string) {
+func (g *Group) hasAssignment(want Assignment) assignmentCheck {
+	return func(c *progress.Checker) (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.describeAbsence()
 		}
+		if !groupstate.Settled(s) && !c.Explains() {
+			c.UnmetUntilSettled(g.id)
+			return false, ""
+		}
 		same, got := g.matches(want, g.clientView(s))
 		if !same {
+			c.UnmetUntilChange(g.id)
 			got += g.missingPartitionsText(want)
 		}
 		return same && groupstate.Settled(s), got
@@ -179,7 +189,7 @@ func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
 	want = g.k.scopedAssignment(want)
-	fatalIfError(tb, g.explainMembers(g.checkMembersNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
+	fatalIfError(tb, g.explainMembers(g.checkAssignmentNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
 // Owner returns the client ID of a partition's owner, or its member ID if several members share the
@@ -229,17 +239,17 @@ func (g *Group) missingPartitionsText(a Assignment) string {
 			}
 		}
 	}
-	text := ""
+	var missing []string
 	for _, topic := range sorted.Keys(last) {
 		if err := g.k.core.Backend.CheckPartition(topic, last[topic]); err != nil {
-			text += "\n    " + err.Error()
+			missing = append(missing, err.Error())
 		}
 	}
-	return text
+	return lines(few(missing, "topics"))
 }
 
-func (g *Group) hasOwner(topic string, partition int32, member string) func() (bool, string) {
-	return func() (bool, string) {
+func (g *Group) hasOwner(topic string, partition int32, member string) assignmentCheck {
+	return func(c *progress.Checker) (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.describeAbsence()
@@ -253,6 +263,9 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		}
 		if owned && slices.ContainsFunc(named, isOwner) {
 			return true, ""
+		}
+		if c.UnmetUntilChange(g.id); !c.Explains() {
+			return false, ""
 		}
 		got, ambiguous := "it has no owner", err != nil && diagnose.HasMember(s, member)
 		switch {
@@ -313,6 +326,6 @@ func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, membe
 	tb.Helper()
 	topic = g.k.Name(topic)
 	wanted := fmt.Sprintf("%s-%d owned by %s", topic, partition, member)
-	err := g.checkMembersNow(wanted, g.hasOwner(topic, partition, member))
+	err := g.checkAssignmentNow(wanted, g.hasOwner(topic, partition, member))
 	fatalIfError(tb, g.explainOwner(err, member))
 }

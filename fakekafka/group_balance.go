@@ -29,7 +29,7 @@ func (g *Group) Balanced(ctx context.Context, topics ...string) error {
 		return g.wrapError(fmt.Errorf("wanted %s: %w", wantedBalance, err))
 	}
 	c, named := g.limitedProgress(), g.k.scopedNames(topics)
-	err := g.untilMembers(ctx, coordinator.AnySize, c.Joiners(g.id), wantedBalance, func() (bool, string) {
+	err := g.untilMembers(ctx, c, coordinator.AnySize, c.Joiners(g.id), wantedBalance, func() (bool, string) {
 		ok, got := c.Balanced(g.id, named)
 		return ok || g.settledAfterGuests(), got
 	})

@@ -21,7 +21,7 @@ func (g *Group) fetching(ctx context.Context, settle func()) error {
 	c := g.limitedProgress()
 	isFetching := func() (bool, string) { return c.Fetching(g.id) }
 	for {
-		err := g.untilMembers(ctx, coordinator.AnySize, c.Joiners(g.id), "every partition to be fetched", isFetching)
+		err := g.untilMembers(ctx, c, coordinator.AnySize, c.Joiners(g.id), "every partition to be fetched", isFetching)
 		if err != nil || !bubble.Active() {
 			return g.explainMembers(err, 1)
 		}

@@ -55,8 +55,8 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	}
 	c := g.limitedProgress()
 	return g.explainLag(g.k.waits.Until(ctx, wait.Spec{
-		Wanted: fmt.Sprintf("a lag of at most %d", n), Group: g.id, Drain: true, AwaitsSearch: true, Joiners: c.Joiners(g.id),
-		Check: func(explain bool) (wait.Result, string) { return wait.ResultOf(c.LagAtMost(g.id, n, explain)) },
+		Wanted: fmt.Sprintf("a lag of at most %d", n), Group: g.id, Drain: true, AwaitsSearch: true, Checker: c, Joiners: c.Joiners(g.id),
+		Check: wait.Condition(func() (bool, string) { return c.LagAtMost(g.id, n) }),
 	}))
 }
 

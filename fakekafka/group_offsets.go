@@ -64,17 +64,21 @@ func unownedText(s GroupState, topic string, partition int32) string {
 	return "; it has no owner: " + strings.Join(few(owned, "members"), ", ")
 }
 
-func (g *Group) hasCommitted(topic string, partition int32, offset int64) func() (bool, string) {
-	return func() (bool, string) {
+func (g *Group) hasCommitted(topic string, partition int32, offset int64) func(explain bool) (wait.Result, string) {
+	return func(explain bool) (wait.Result, string) {
+		if !explain && !g.k.IsReal() { // a snapshot would sort all offsets of the group
+			have, ok := g.k.embeddedNow().Groups.Committed(g.id, topic, partition)
+			return wait.ResultOf(ok && have >= offset, "")
+		}
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
-			return false, g.describeAbsence()
+			return wait.NotYet, g.describeAbsence()
 		}
 		have, ok := committedIn(s, topic, partition)
 		if !ok {
-			return false, g.uncommittedText(s, topic, partition)
+			return wait.NotYet, g.uncommittedText(s, topic, partition)
 		}
-		return have >= offset, g.offsetText(topic, partition, have)
+		return wait.ResultOf(have >= offset, g.offsetText(topic, partition, have))
 	}
 }
 
@@ -89,7 +93,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 			topic, partition, offset))
 	}
 	wanted := fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset)
-	err := g.k.waits.Until(ctx, wait.Spec{Wanted: wanted, Group: g.id, Check: wait.Condition(g.hasCommitted(topic, partition, offset))})
+	err := g.k.waits.Until(ctx, wait.Spec{Wanted: wanted, Group: g.id, Check: g.hasCommitted(topic, partition, offset)})
 	return g.explainCommit(err)
 }
 

@@ -14,7 +14,7 @@ import (
 func (k *Cluster) Idle(ctx context.Context) error { return k.idle(ctx, busyOrUnread) }
 
 // busyFunc describes the groups and processes that are not idle.
-type busyFunc func(c *progress.Checker, explain bool) []string
+type busyFunc func(c *progress.Checker) []string
 
 func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 	if k.scope != nil {
@@ -27,9 +27,9 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 	c := k.progress()
 	for confirmed := false; !confirmed; {
 		var before int64
-		err := k.untilNothing(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) []string {
+		err := k.untilNothing(ctx, c, "nothing in flight, stable groups and a lag of 0", func() []string {
 			before = k.embedded().Data.ProduceCount()
-			requests, groups := k.embedded().Busy(), findBusy(c, explain)
+			requests, groups := k.embedded().Busy(), findBusy(c)
 			if len(groups) > 0 {
 				produced = unsettled
 			}
@@ -49,7 +49,9 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
 	c := k.progress()
 	for range 2 {
-		err := k.untilNothing(ctx, "stable groups and a lag of 0", func(explain bool) []string { return findBusy(c, explain) })
+		err := k.untilNothing(ctx, c, "stable groups and a lag of 0", func() []string {
+			return append(k.embedded().Servers.Undelivered(k.core.Prefix), findBusy(c)...)
+		})
 		if err != nil {
 			return err
 		}
@@ -58,28 +60,28 @@ func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
 }
 
 // untilNothing is one round of Idle. It waits until find describes nothing that is busy.
-func (k *Cluster) untilNothing(ctx context.Context, wanted string, find func(explain bool) []string) error {
-	check := func(explain bool) (wait.Result, string) {
-		busy := find(explain)
-		return wait.ResultOf(len(busy) == 0, strings.Join(busy, "; "))
-	}
-	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, AllGroups: true, Drain: true, AwaitsSearch: true}); err != nil {
+func (k *Cluster) untilNothing(ctx context.Context, c *progress.Checker, wanted string, find func() []string) error {
+	check := wait.Condition(func() (bool, string) {
+		busy := find()
+		return len(busy) == 0, strings.Join(few(busy, "reasons"), "; ")
+	})
+	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, Checker: c, AllGroups: true, Drain: true, AwaitsSearch: true}); err != nil {
 		return k.explainWait(err, diagnose.Wait{For: diagnose.Commits})
 	}
 	return nil
 }
 
-func busyOrInStep(c *progress.Checker, explain bool) []string {
-	busy := c.Busy(explain)
-	if len(busy) > 0 && !explain {
+func busyOrInStep(c *progress.Checker) []string {
+	busy := c.Busy()
+	if len(busy) > 0 && !c.Explains() {
 		return busy
 	}
 	return append(busy, c.UnfinishedSteps()...)
 }
 
 // busyOrUnread looks for unread input last, because a busy service may be about to fetch it.
-func busyOrUnread(c *progress.Checker, explain bool) []string {
-	if busy := busyOrInStep(c, explain); len(busy) > 0 {
+func busyOrUnread(c *progress.Checker) []string {
+	if busy := busyOrInStep(c); len(busy) > 0 {
 		return busy
 	}
 	return append(c.Quits(), c.UnreadInput()...)
@@ -88,6 +90,8 @@ func busyOrUnread(c *progress.Checker, explain bool) []string {
 // AwaitIdle waits until the cluster is idle:
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
+//   - No response is on its way under [Broker.Latency] or [Broker.Bandwidth], except those that an idle
+//     client keeps asking for: a heartbeat's, an empty fetch's, and that of a repeated commit.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.
 //   - A group without members has a lag of 0 if one of its processes has finished by itself. Call
 //     [App.AwaitExit] first if that is expected. A stop or a crash of that process also exempts it.

@@ -84,8 +84,7 @@ func (q *RequestQuery) Count() int {
 }
 
 func (q *RequestQuery) count() int {
-	n, _ := q.k.embedded().Journal.Requests(q.q)
-	return n
+	return q.k.embedded().Journal.RequestCounter(q.q)()
 }
 
 // Counted waits until at least n matching requests have arrived or ctx ends.
@@ -97,8 +96,9 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	case n < 0:
 		return fmt.Errorf("fakekafka: wanted %s: must be at least 0", what)
 	}
+	countNow := q.k.embedded().Journal.RequestCounter(q.q)
 	err := q.k.until(ctx, what, func() (bool, string) {
-		have := q.count()
+		have := countNow()
 		return have >= n, fmt.Sprint(have)
 	})
 	if err == nil {

@@ -50,6 +50,10 @@ func BenchmarkScaling(b *testing.B) {
 		{"inspection", 200, scaleInspection},
 		{"replicas", 200, scaleReplicas},
 		{"transactions", 200, scaleTransactions},
+		{"cases", 400, scaleCases},
+		{"classic-topics", 70, func(s *scaling) { scaleGroupTopics(s, fk.Classic) }},
+		{"consumer-topics", 70, func(s *scaling) { scaleGroupTopics(s, fk.Consumer) }},
+		{"days", 18, scaleDays},
 	} {
 		b.Run(w.name, func(b *testing.B) {
 			small := &scaling{B: b, n: w.n, best: map[string]time.Duration{}}

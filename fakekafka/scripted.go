@@ -185,15 +185,17 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 	owned = m.k.scopedPartitions(owned)
 	want := partitionsText(owned)
 	g := m.k.Group(m.group)
-	hasPartitions := func() (bool, string) {
-		st := m.s.StateNow()
-		have := partitionsText(st.Owned)
+	hasPartitions := func(explain bool) (wait.Result, string) {
+		st, have := m.s.StateNow(), ""
+		if explain {
+			have = partitionsText(st.Owned)
+		}
 		if st.Err != nil {
 			have += "; it has stopped: " + st.Err.Error()
 		}
-		return partitionsText(st.Owned) == want || g.settledAfterGuests(m.name), have
+		return wait.ResultOf(samePartitions(st.Owned, owned) || g.settledAfterGuests(m.name), have)
 	}
-	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, AwaitsSearch: true, Check: wait.Condition(hasPartitions)})
+	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, AwaitsSearch: true, Check: hasPartitions})
 	if err != nil {
 		err = fmt.Errorf("%w%s", err, g.missingPartitionsText(Assignment{m.name: owned}))
 	}

@@ -49,9 +49,7 @@ func (t *TopicHandle) view() match.Topic {
 	}
 	view.Schemas = t.registry()
 	view.Audience = t.k.audience()
-	if t.decode != nil {
-		view.Decode = *t.decode
-	}
+	view.Decode = t.decode
 	return view
 }
 

@@ -86,19 +86,15 @@ const (
 // epoch. It returns the removed members. If no member remains, the session closes, empty is true,
 // and the caller treats the request as sessionless.
 func (c *Shard) Use(s *Session, now time.Time, clientID string, epoch int32, byID bool, requested, forgotten []Partition) (removed []*Member, empty bool, code Code) {
-	stats := c.clientStats(clientID)
 	switch {
 	case s == nil:
-		stats.NotFound++
-		return nil, false, FetchSessionIDNotFound
+		return nil, false, c.countError(clientID, FetchSessionIDNotFound)
 	case s.epoch != epoch:
-		stats.InvalidEpoch++
-		return nil, false, InvalidFetchSessionEpoch
+		return nil, false, c.countError(clientID, InvalidFetchSessionEpoch)
 	case s.byID != byID:
-		stats.TopicIDMismatch++
-		return nil, false, FetchSessionTopicIDError
+		return nil, false, c.countError(clientID, FetchSessionTopicIDError)
 	}
-	stats.Incremental++
+	c.clientStats(clientID).Incremental++
 	removed = s.apply(requested, forgotten)
 	if s.count == 0 {
 		c.remove(s)
@@ -107,6 +103,34 @@ func (c *Shard) Use(s *Session, now time.Time, clientID string, epoch int32, byI
 	c.markUsed(s, now)
 	s.epoch = NextEpoch(s.epoch)
 	return removed, false, OK
+}
+
+// Reject counts an error that the caller returns instead of calling Use, and makes it true. After
+// InvalidFetchSessionEpoch the session expects the next epoch, as if a response had been lost. After another
+// error it is closed, and Reject returns it. Unless s is nil, the caller must also hold its lock.
+func (c *Shard) Reject(s *Session, clientID string, epoch int32, code Code) (closed *Session) {
+	c.countError(clientID, code)
+	switch {
+	case s == nil:
+	case code != InvalidFetchSessionEpoch:
+		c.remove(s)
+		return s
+	case s.epoch == epoch:
+		s.epoch = NextEpoch(epoch)
+	}
+	return nil
+}
+
+func (c *Shard) countError(clientID string, code Code) Code {
+	switch stats := c.clientStats(clientID); code {
+	case FetchSessionIDNotFound:
+		stats.NotFound++
+	case InvalidFetchSessionEpoch:
+		stats.InvalidEpoch++
+	case FetchSessionTopicIDError:
+		stats.TopicIDMismatch++
+	}
+	return code
 }
 
 // CountFull counts a full response, with or without a session.

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
@@ -57,13 +58,30 @@ func (s *Shard) SetConfig(cfg Config) {
 // and consumer groups still expire. Offsets, and members of share and streams groups, do not.
 func (s *Shard) SetReadOnly(readOnly bool) { s.ctx.ReadOnly = readOnly }
 
+// mayBeConcerned reports false if the topics that have changed since a snapshot matter to no group of the
+// shard. A change thus costs little in the shards of other groups.
+func (s *Shard) mayBeConcerned(old Metadata) bool {
+	changed, isKnown := s.ctx.Metadata.ChangedSince(old.Version())
+	if !isKnown || s.consumer.HasDeletedTopics() {
+		return true
+	}
+	if s.topics == nil && s.groups.Len() > 0 {
+		s.topics = map[string]bool{}
+		for e := range s.groups.All() {
+			e.Offsets.AddTopics(s.topics)
+			s.consumer.AddTopics(e.ID, old, s.topics)
+		}
+	}
+	return slices.ContainsFunc(changed, func(name string) bool { return s.topics[name] })
+}
+
 // MetadataChanged installs a new snapshot of the topics and deletes the offsets of deleted
 // topics.
 func (s *Shard) MetadataChanged(now time.Time, m Metadata) Effects {
 	s.ctx.BeginStep(now)
 	old := s.ctx.Metadata
 	s.ctx.Metadata = m
-	if s.ctx.Phase == effects.Active {
+	if s.ctx.Phase == effects.Active && s.mayBeConcerned(old) {
 		s.offsets.MetadataChanged(old)
 		s.consumer.MetadataChanged(old)
 	}
@@ -80,3 +98,4 @@ func (noTopics) Version() int64                            { return 0 }
 func (noTopics) LastCreated() int64                        { return 0 }
 
 func (noTopics) DeletedSince(int64) ([]string, bool) { return nil, false }
+func (noTopics) ChangedSince(int64) ([]string, bool) { return nil, false }

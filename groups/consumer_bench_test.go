@@ -44,6 +44,7 @@ func (m *indexedMetadata) Version() int64       { return 1 }
 func (m *indexedMetadata) LastCreated() int64   { return 1 }
 
 func (m *indexedMetadata) DeletedSince(int64) ([]string, bool) { return nil, false }
+func (m *indexedMetadata) ChangedSince(int64) ([]string, bool) { return nil, false }
 
 // BenchmarkConsumerGroupSettles measures a group of 1,000 members and 10,000 partitions, from the
 // first join until all members are stable.

@@ -25,6 +25,14 @@ func (s *Shard) Epoch(id string) (epoch int32, ok bool) {
 	return 0, false
 }
 
+// Outline returns the number of a group's members and the name of its state. It is cheaper than State.
+func (s *Shard) Outline(id string) (members int, state string) {
+	if g := s.groups.Group(id); g != nil {
+		return g.Size(), g.Listing().State
+	}
+	return 0, ""
+}
+
 // Committed returns a group's committed offset for a partition. It is cheaper than State.
 func (s *Shard) Committed(id, topic string, partition int32) (offset int64, ok bool) {
 	if e := s.groups.Entry(id); e != nil {

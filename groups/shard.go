@@ -30,6 +30,7 @@ type Shard struct {
 	groups    *directory.Directory
 	controls  *control.Enforcer
 	shortcuts *shortcut.Switches
+	topics    map[string]bool // caches those that matter to the groups; nil after each record
 
 	router   *migration.Router
 	classic  *classic.Coordinator
@@ -137,6 +138,7 @@ func (s *Shard) Recycle(fx Effects) { s.ctx.Recycle(fx) }
 func (s *Shard) endStep() Effects {
 	if s.ctx.HasBatches() {
 		s.groups.BatchWritten()
+		s.topics = nil
 	}
 	fx := s.ctx.EndStep()
 	s.controls.DropStaleFences(fx.Events)

@@ -31,6 +31,7 @@ func (n rosterTopics) Version() int64     { return int64(n) }
 func (rosterTopics) LastCreated() int64   { return 0 }
 
 func (rosterTopics) DeletedSince(int64) ([]string, bool) { return nil, false }
+func (rosterTopics) ChangedSince(int64) ([]string, bool) { return nil, false }
 
 // rosterSim drives the members of a share or streams group through random events.
 type rosterSim struct {

@@ -29,11 +29,20 @@ func (s *Shard) NextTimer(want func(Timer) bool) (next Timer, ok bool) {
 	return first.(*effects.Timer).Describe(), true
 }
 
-// Idle reports whether a timer would do nothing in the current state, such as the cleanup of an
-// empty shard.
-func (s *Shard) Idle(t Timer) bool {
-	return effects.TimerKind(t.Kind) == effects.ExpirationTimer && s.groups.Len() == 0
+// IsExpiryCheck reports whether a timer is the periodic check for expired offsets and groups.
+func (s *Shard) IsExpiryCheck(t Timer) bool {
+	return effects.TimerKind(t.Kind) == effects.ExpirationTimer
 }
+
+// NextExpiry returns the first such check that would delete something in the current state. It may omit
+// one after until.
+func (s *Shard) NextExpiry(until time.Time) (check Timer, ok bool) {
+	return s.offsets.NextExpiry(until)
+}
+
+// PassExpiryChecks omits the checks before a time, which must be no later than NextExpiry. The later ones
+// keep their times.
+func (s *Shard) PassExpiryChecks(to time.Time) { s.offsets.PassChecks(to) }
 
 // AwaitedBy returns the members that a timer with WaitsForClients is waiting for.
 func (s *Shard) AwaitedBy(t Timer) []string {

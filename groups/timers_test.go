@@ -43,24 +43,17 @@ func TestNextTimer(t *testing.T) {
 	require.False(t, ok)
 }
 
-// The expiration timer is idle while the shard has no groups.
-func TestIdleTimers(t *testing.T) {
+func TestNoExpiryInAShardWithoutEmptyGroups(t *testing.T) {
 	t.Parallel()
-	idle := func(s *Shard) (idle, all int) {
-		for _, t := range allTimers(s) {
-			if all++; s.Idle(t) {
-				idle++
-			}
-		}
-		return idle, all
+	unused := NewShard(DefaultConfig(), Deps{})
+	unused.Loaded(time.Unix(1_000_000, 0))
+	stable, _, _ := stableClassicGroup(t, 2, false)
+	for _, s := range []*Shard{unused, stable} {
+		check, ok := s.NextTimer(s.IsExpiryCheck)
+		require.True(t, ok)
+		_, ok = s.NextExpiry(check.Deadline.AddDate(1, 0, 0))
+		require.False(t, ok)
 	}
-	s := NewShard(DefaultConfig(), Deps{})
-	s.Loaded(time.Unix(1_000_000, 0))
-	n, all := idle(s)
-	require.Equal(t, []int{1, 1}, []int{n, all})
-	s, _, _ = stableClassicGroup(t, 2, false)
-	n, all = idle(s)
-	require.Equal(t, []int{0, 3}, []int{n, all}, "the expiration timer and two sessions")
 }
 
 // Skipped time does not pass for clients, so ShiftWaits postpones the timers that only delay a

@@ -191,13 +191,27 @@ func (l *Log) Producers() []ProducerState {
 	return out
 }
 
+// HasExpiredProducer reports whether ExpireProducers would remove a producer.
+func (l *Log) HasExpiredProducer(now int64) bool {
+	for _, p := range l.producers {
+		if l.isExpired(p, now) {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *Log) isExpired(p *producer, now int64) bool {
+	return p.txnFirst < 0 && now-(p.lastTimestamp+p.shift) >= l.cfg.ProducerIDExpirationMs
+}
+
 // ExpireProducers removes the producers that have no open transaction and whose last record is at
 // least producer.id.expiration.ms old, and returns their number. It also drops pending
 // verifications of that age.
 func (l *Log) ExpireProducers(now int64) int {
 	n := 0
 	for id, p := range l.producers {
-		if p.txnFirst < 0 && now-(p.lastTimestamp+p.shift) >= l.cfg.ProducerIDExpirationMs {
+		if l.isExpired(p, now) {
 			delete(l.producers, id)
 			n++
 		}

@@ -50,6 +50,12 @@ func (l *Log) ApplyRetention(now int64) Removed {
 	return total
 }
 
+// RetentionIsDue reports whether ApplyRetention would remove a segment.
+func (l *Log) RetentionIsDue(now int64) bool {
+	return l.countWhile(l.belowLogStart) > 0 ||
+		(l.cfg.CleanupDelete && l.countWhile(l.exceedsRetentionBytes())+l.countWhile(l.exceedsRetentionMs(now)) > 0)
+}
+
 func (r *Removed) add(more Removed) {
 	r.Segments += more.Segments
 	r.Batches += more.Batches
@@ -85,11 +91,15 @@ func (l *Log) exceedsRetentionMs(now int64) func(at int) bool {
 // removes an empty active segment, or a segment that extends past the high watermark. If it removes
 // the active segment, it starts a new one.
 func (l *Log) removeWhile(now int64, due func(at int) bool) Removed {
-	n := 0
+	return l.removeSegments(now, l.countWhile(due))
+}
+
+// countWhile returns the number of segments that removeWhile removes.
+func (l *Log) countWhile(due func(at int) bool) (n int) {
 	for n < len(l.segments) && l.segmentEnd(n) <= l.HighWatermark() && due(n) && !(n == len(l.segments)-1 && l.segments[n].empty()) {
 		n++
 	}
-	return l.removeSegments(now, n)
+	return n
 }
 
 // segmentEnd returns the first offset after the segment with the given index.

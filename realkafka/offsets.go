@@ -110,3 +110,6 @@ func (c *cluster) DeleteRecordsTo(topic string, partition int32, offset int64) e
 		return cmp.Or(err, resp.Error())
 	})
 }
+
+// Revision implements match.Source. Only Extent shows a change on a real cluster.
+func (*cluster) Revision(string) uint64 { return 0 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 )
@@ -53,8 +54,8 @@ func (b *testbed) crash(name string) {
 // restarting.
 func (b *testbed) expire(name string) (resume func()) {
 	paused, faults := b.apps[name].Process(), core.Of(b.k).Embedded().Faults
-	_ = faults.Pause(name, name, b.service.Group, name, false) // nothing else is paused
-	b.linger(time.Second/4, never)                             // its next write and commit are now held
+	_ = faults.Pause(fault.Target{Client: name, Shown: name, Group: b.service.Group, Called: name}) // nothing else is paused
+	b.linger(time.Second/4, never)                                                                  // its next write and commit are now held
 	paused.Expire()
 	return func() { faults.LiftPauses() }
 }

@@ -25,14 +25,25 @@ func (s *Shard) RemoveExpired(now time.Time) Effects {
 	if s.readOnly {
 		return s.end()
 	}
-	expired := func(e *entry) bool {
-		unfinished := e.state == Ongoing || e.state == PrepareCommit || e.state == PrepareAbort
-		return !unfinished && now.UnixMilli()-e.updated >= s.cfg.Expiration.Milliseconds()
-	}
-	for _, e := range s.selectEntries(expired) {
+	for _, e := range s.selectEntries(func(e *entry) bool { return s.isExpired(e, now) }) {
 		s.remove(e)
 	}
 	return s.end()
+}
+
+// HasExpired reports whether RemoveExpired would remove an ID.
+func (s *Shard) HasExpired(now time.Time) bool {
+	for _, e := range s.entries {
+		if s.isExpired(e, now) {
+			return !s.readOnly
+		}
+	}
+	return false
+}
+
+func (s *Shard) isExpired(e *entry, now time.Time) bool {
+	unfinished := e.state == Ongoing || e.state == PrepareCommit || e.state == PrepareAbort
+	return !unfinished && now.UnixMilli()-e.updated >= s.cfg.Expiration.Milliseconds()
 }
 
 func (s *Shard) remove(e *entry) {

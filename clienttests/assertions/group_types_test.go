@@ -199,6 +199,7 @@ var groupRules = []struct {
 		f.g.AwaitLag(t, 0)
 		f.k.AwaitIdle(t)
 		f.g.Only("in").RequireHandledOnce(t)
+		f.g.Only("in").RequireNothingSkipped(t)
 	}},
 	{"Only rejects a topic that the group does not read", func(t *testing.T, f typedFixture) {
 		f.start(finish)
@@ -214,6 +215,52 @@ var groupRules = []struct {
 		f.g.AwaitFetching(t)
 		require.Len(t, f.g.State().Members, 1)
 		f.process(1)
+	}},
+	{"no wait passes for the static member of an instance's earlier run", func(t *testing.T, f typedFixture) {
+		var opts []kgo.Opt
+		if f.groupType != "share" { // it has no static members
+			opts = append(opts, kgo.InstanceID("pod-1"))
+		}
+		a := f.start(finish, opts...)
+		f.process(1)
+		f.k.On(fakekafka.FindCoordinator).Delay(time.Second)
+		for name, wait := range map[string]func(){
+			"AwaitStable":     func() { f.g.AwaitStable(t, 1) },
+			"AwaitOwner":      func() { f.g.AwaitOwner(t, "in", 0, "a") },
+			"AwaitAssignment": func() { f.g.AwaitAssignment(t, fakekafka.Assignment{"a": {"in": {0}}}) },
+			"AwaitBalanced":   func() { f.g.AwaitBalanced(t) },
+			"AwaitFetching":   func() { f.g.AwaitFetching(t) },
+			"AwaitLag":        func() { f.g.AwaitLag(t, 0) },
+			"AwaitIdle":       func() { f.k.AwaitIdle(t) },
+		} {
+			f.g.AwaitFetching(t)
+			old := f.g.State().Members[0].ID
+			a.Restart()
+			wait()
+			members := f.g.State().Members
+			require.Len(t, members, 1, name)
+			require.NotEqual(t, old, members[0].ID, name)
+		}
+	}},
+	{"findings outlive their topic", func(t *testing.T, f typedFixture) {
+		f.fill(1)
+		if f.groupType == "share" {
+			f.g.SetConfig("share.auto.offset.reset", "latest")
+		}
+		cl := f.member("a", latest)
+		f.g.AwaitFetching(t)
+		f.fill(1)
+		if records := cl.PollFetches(t.Context()).Records(); f.groupType == "share" {
+			records[0].Ack(kgo.AckReject)
+			require.NoError(t, cl.FlushAcks(t.Context()))
+		}
+		f.k.Topic("in").Delete()
+		for _, g := range []*fakekafka.Group{f.g, f.g.Only("in")} {
+			f.fails(g.RequireNothingSkipped, "in-0")
+			if f.groupType == "share" {
+				f.fails(g.RequireNothingArchived, "in-0 offset 1 (delivery 1): rejected")
+			}
+		}
 	}},
 	{"AwaitIdle waits for an instance that fails", func(t *testing.T, f typedFixture) {
 		var hasFailed atomic.Bool

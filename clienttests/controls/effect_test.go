@@ -38,7 +38,7 @@ func TestReleasesTakeEffectInOrder(t *testing.T) {
 }
 
 // The released request runs a callback that calls a control, and then blocks.
-func TestControlWaitsForNoCallback(t *testing.T) {
+func TestOnlyOneControlWaitsForABlockedCallback(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		hold, unblock := k.On(fk.Produce).Hold(), make(chan struct{})
 		k.On(fk.Produce).Before(func(*fk.Call) {
@@ -53,8 +53,8 @@ func TestControlWaitsForNoCallback(t *testing.T) {
 		k.Topic("orders").AwaitCount(t, 1)
 		k.Topic("orders").BumpLeaderEpoch(0)
 		close(unblock)
-		require.Less(t, time.Since(began), time.Second)
-		require.NotContains(t, k.Timeline(), "time limit")
+		require.Equal(t, 2*time.Second, time.Since(began))
+		require.Contains(t, k.Timeline(), "time limit")
 	}, orders)
 }
 

@@ -114,3 +114,29 @@ func TestStoppedBrokerListsNoSession(t *testing.T) {
 		require.Empty(t, k.FetchSessions().List())
 	}, orders)
 }
+
+func TestAwaitReopenedIfAClientNoLongerNeedsABroker(t *testing.T) {
+	start := func(k *fk.Cluster, name string) *fk.App {
+		return poll(k, name, memberOf("g", kgo.Balancers(kgo.CooperativeStickyBalancer()))...)
+	}
+	for name, c := range map[string]struct {
+		change func(k *fk.Cluster, a *fk.App)
+		passes bool
+	}{
+		"a rebalance":  {func(k *fk.Cluster, _ *fk.App) { start(k, "b") }, true},
+		"a new leader": {func(k *fk.Cluster, _ *fk.App) { k.Topic("orders").MoveLeader(0, k.Topic("orders").Leader(0)%3+1) }, true},
+		"a deletion":   {func(k *fk.Cluster, _ *fk.App) { k.Topic("orders").Delete() }, true},
+		"the client ends, and another takes over": {func(k *fk.Cluster, a *fk.App) { a.Stop(); start(k, "b") }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				a := start(k, "a")
+				k.Group("g").AwaitFetching(t)
+				require.Equal(t, 3, k.FetchSessions().EvictAll())
+				c.change(k, a)
+				err := k.FetchSessions().Reopened(within(t, 30*time.Second))
+				require.Equal(t, c.passes, err == nil, err)
+			}, fk.Brokers(3), fk.Topic("orders", 3, fk.Replicas(3)))
+		})
+	}
+}

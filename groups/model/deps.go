@@ -28,6 +28,8 @@ type Metadata interface {
 	// DeletedSince returns the topics deleted after a version, which saves a scan of all topics. It
 	// may report that they are not known.
 	DeletedSince(version int64) (names []string, known bool)
+	// ChangedSince is like DeletedSince, for the topics for which Topic may have another result.
+	ChangedSince(version int64) (names []string, known bool)
 }
 
 // Deps holds a shard's dependencies.

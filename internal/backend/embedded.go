@@ -36,23 +36,25 @@ func (e Embedded) DeleteTopics(prefix string) (err error) {
 
 // Extent implements match.Source.
 func (e Embedded) Extent(topic string) (match.Extent, error) {
-	id, n, err := e.Meta.TopicID(topic)
-	extent := match.Extent{ID: id, Partitions: make([]match.Offsets, n), Truncations: map[int32][]int64{}}
-	for p := range n {
-		if ends := e.Meta.Truncations(topic, p); len(ends) > 0 {
-			extent.Truncations[p] = ends
+	extent := match.Extent{Revision: e.Meta.Revision(topic)} // first, so that it is no newer than the offsets
+	t, err := e.Meta.FindTopic(topic)
+	if err != nil {
+		return extent, err
+	}
+	extent.ID, extent.NeverGrown = t.ID, t.Grown.IsZero() && !t.Restored
+	extent.Partitions, extent.Truncations = make([]match.Offsets, len(t.Partitions)), map[int32][]int64{}
+	for i, p := range t.Partitions {
+		var ends []int64
+		o := &extent.Partitions[i]
+		if o.Start, o.Stable, o.End, ends = p.Extent(); len(ends) > 0 {
+			extent.Truncations[p.Index] = ends
 		}
-		o := &extent.Partitions[p]
-		o.Start, o.End, _ = e.LogEnds(topic, p)
-		o.Stable, _ = e.LastStable(topic, p)
-		// Below min.insync.replicas the log grows past the high watermark.
-		o.End = e.Meta.EndOfRecords(topic, p, o.End)
 	}
-	if t := e.Meta.Load().Topic(topic); t != nil {
-		extent.NeverGrown = t.Grown.IsZero() && !t.Restored
-	}
-	return extent, err
+	return extent, nil
 }
+
+// Revision implements match.Source.
+func (e Embedded) Revision(topic string) uint64 { return e.Meta.Revision(topic) }
 
 // Deleted implements match.Source.
 func (e Embedded) Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]match.Span, error) {

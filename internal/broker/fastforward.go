@@ -135,7 +135,7 @@ func (c *Cluster) planWait(t groups.Timer, target time.Time, limit time.Duration
 // what is due. If a timer that waits for a live client comes first, it stops before that timer and
 // returns the wait. It runs on the loop.
 func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool, blocked *clientWait) {
-	next, fire, ok := c.skipper.NextEffectiveTimer()
+	next, fire, ok := c.skipper.NextEffectiveTimer(target)
 	at := target
 	if ok && next.Deadline.Before(at) {
 		if w := c.planLiveWork(next, target, limit); w != nil {
@@ -143,9 +143,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 		}
 		at = next.Deadline
 	}
-	if t := c.Tasks.NextTaskWithWork(at); t != nil && t.At.Before(at) {
-		at = t.At
-	}
+	at = c.Tasks.NextWork(at)
 	if t, has := c.Shares.Deadline(); has && t.Before(at) {
 		at = t
 	}
@@ -155,12 +153,12 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	if t, has := c.skipper.NextBlockingTimer(); has {
 		if w, begin := c.planWait(t, target, limit); w != nil && !begin.After(at) {
 			if begin.After(c.Clock.Now()) {
-				c.skipTo(begin)
+				c.skipTo(begin, target)
 			}
 			return false, w
 		}
 	}
-	c.skipTo(at)
+	c.skipTo(at, target)
 	now := c.Clock.Now()
 	fires := ok && !next.Deadline.After(now)
 	if fires {
@@ -178,10 +176,12 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	return !at.Before(target) && !c.Loop.Due(now), nil
 }
 
-// skipTo moves the clock. It renews the sessions of live members, and extends the limit of
-// ExpectMembers by the skipped time.
-func (c *Cluster) skipTo(to time.Time) {
+// skipTo moves the clock on the way to target. It omits the periodic checks until then, which have no
+// work. It renews the sessions of live members, and extends the limit of ExpectMembers by the skipped time.
+func (c *Cluster) skipTo(to, target time.Time) {
 	before := c.Clock.Now()
+	c.Tasks.PassIdleRuns(to, target)
+	c.skipper.PassIdleChecks(to)
 	c.Clock.MoveTo(to)
 	now := c.Clock.Now()
 	c.skipper.TimeSkipped(now, now.Sub(before))

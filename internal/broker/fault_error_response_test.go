@@ -159,6 +159,9 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			req := filledRequest(key, version)
 			if f, ok := req.(*kmsg.FetchRequest); ok { // a rule fails only existing partitions
 				f.Topics[0].TopicID = c.Meta.Load().Topic("orders").ID
+				if protocol.AboutSession(code) {
+					f.SessionID, f.SessionEpoch = 1, 1
+				}
 			}
 			if key == wire.ShareFetch || key == wire.ShareAcknowledge {
 				req = inShareSession(key, epoch, c.Meta.Load().Topic("orders").ID)
@@ -169,6 +172,10 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			require.Contains(t, brokertest.ErrorCodes(raw.Do(req)), code, "%s v%d", key, version)
 			require.Equal(t, 1, rule.Acted())
 			c.Faults.RemoveRule(rule)
+			if key != wire.Fetch && protocol.AboutSession(code) { // the error has ended the session
+				raw.Do(&kmsg.ShareFetchRequest{Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: kmsg.StringPtr("m")})
+				epoch = 1
+			}
 		}
 	}
 }

@@ -69,9 +69,9 @@ func (fx *faultFixture) setLeader(topicName string, index, node int32) {
 }
 
 func (fx *faultFixture) id(topicName string) [16]byte {
-	id, _, err := fx.c.Meta.TopicID(topicName)
+	topic, err := fx.c.Meta.FindTopic(topicName)
 	require.NoError(fx.t, err)
-	return id
+	return topic.ID
 }
 
 // request returns a request with two entries in each list of topics, partitions or groups.

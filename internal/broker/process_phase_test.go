@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -172,7 +173,7 @@ func (p *playedProcess) play(event string) {
 	case "overdue":
 		time.Sleep(p.supervision.StartLimit)
 	case "pause":
-		require.NoError(p.t, p.reg.Faults.Pause(p.name, p.name, "", p.name, false))
+		require.NoError(p.t, p.reg.Faults.Pause(fault.Target{Client: p.name, Shown: p.name, Called: p.name}))
 	case "stopping":
 		p.stopping.Store(true)
 	case "crash":

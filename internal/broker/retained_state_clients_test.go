@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -56,9 +57,9 @@ func runCycle(tb testing.TB, c *broker.Cluster, count *int) {
 		assert.NoError(tb, c.Loop.Await(tb.Context(), func() bool { return len(c.Servers.All()[0].Connections()) == 0 }))
 	})
 	// FastForward waits a second of real time for an open transaction, unless its client is paused.
-	require.NoError(tb, c.Faults.Pause(producer, producer, "", producer, false))
+	require.NoError(tb, c.Faults.Pause(fault.Target{Client: producer, Shown: producer, Called: producer}))
 	require.NoError(tb, c.FastForward(time.Minute, time.Second, nil))
-	require.NoError(tb, c.Faults.Resume(producer, "", producer))
+	require.NoError(tb, c.Faults.Resume(fault.Target{Client: producer, Called: producer}))
 }
 
 // shortLivedClient is a client that connects once. The topics, groups and IDs that only it uses

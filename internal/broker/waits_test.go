@@ -92,7 +92,7 @@ func TestIdleWhileAShareGroupForwardsARecordToAnotherGroup(t *testing.T) {
 	c := core.Of(fx.k)
 	var busy []string
 	check := func(context.Context) error {
-		c.Backend.Look(func() { busy = progress.NewChecker(c.Backend, "", 0).Busy(true) })
+		c.Backend.Look(func() { busy = progress.NewChecker(c.Backend, "", 0).Busy() })
 		return nil
 	}
 	require.NoError(t, fx.changeBetweenPartitions(check, func() {

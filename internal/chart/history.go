@@ -36,7 +36,7 @@ type history struct {
 	ended       int // the number of closed periods in lanes
 	keptLanes   int // the number of lanes that trimLanes last left
 	pauses      []*period
-	paused      map[string][]*period // the open pauses, by client ID
+	paused      map[string][]*period // the open pauses, by client ID, or by member ID if they have one
 	unread      []*period
 	lastAbsence int64 // the number of the last ended absence that was applied
 	rebalances  []Rebalance
@@ -149,21 +149,21 @@ func (h *history) applyRebalances(e *fakekafka.Event) {
 }
 
 func (h *history) applyMarks(e *fakekafka.Event) {
-	switch e.Kind {
+	switch paused := cmp.Or(e.Member, e.ClientID); e.Kind {
 	case fakekafka.EventPaused:
 		h.mark(e, true)
-		for _, m := range h.members {
-			if h.isClient(m, e.ClientID) {
+		for id, m := range h.members {
+			if h.isClient(m, e.ClientID) && (e.Member == "" || e.Member == id) {
 				p := &period{Span{h.step(e), Open}, m.name}
-				h.pauses, h.paused[e.ClientID] = append(h.pauses, p), append(h.paused[e.ClientID], p)
+				h.pauses, h.paused[paused] = append(h.pauses, p), append(h.paused[paused], p)
 			}
 		}
 	case fakekafka.EventResumed:
 		h.mark(e, false)
-		for _, p := range h.paused[e.ClientID] {
+		for _, p := range h.paused[paused] {
 			p.To = h.step(e)
 		}
-		delete(h.paused, e.ClientID)
+		delete(h.paused, paused)
 	case fakekafka.EventFault, fakekafka.EventBrokerStopped, fakekafka.EventSkipped, fakekafka.EventRecordsArchived,
 		fakekafka.EventDeadLetters, groups.EventEvicted, groups.EventExpired, groups.EventFenced, groups.EventRefused:
 		h.mark(e, true)

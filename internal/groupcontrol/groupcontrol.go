@@ -15,6 +15,7 @@ import (
 type Store struct {
 	byGroup           map[string]Controls
 	exactCommitEpochs bool
+	checksJoinEpochs  bool
 }
 
 // RequireExactCommitEpochs selects the rule of releases before Kafka 4.3, which lack KIP-1251. It is
@@ -24,13 +25,19 @@ func RequireExactCommitEpochs(s *Store) { s.exactCommitEpochs = true }
 // HasExactCommitEpochs reports whether a consumer group rejects each commit with an earlier member epoch.
 func HasExactCommitEpochs(s *Store) bool { return s.exactCommitEpochs }
 
+// CheckJoinEpochs selects the rule of releases before Kafka 4.2, which lack the fix of KAFKA-19233.
+func CheckJoinEpochs(s *Store) { s.checksJoinEpochs = true }
+
+// ChecksJoinEpochs reports whether the epoch 0 of a known member is checked like any other.
+func ChecksJoinEpochs(s *Store) bool { return s.checksJoinEpochs }
+
 // Controls holds the active controls of one group.
 type Controls struct {
 	Holds  []string // the held steps, each listed once for each of its holds
 	Expect Expectation
 	Fenced map[string]bool // the members whose next request fails
-	// Rejoining has the members of a consumer group whose fence has failed a heartbeat, until the
-	// coordinator accepts another.
+	// Rejoining has the members whose fence has failed a heartbeat, until the coordinator accepts
+	// another. A classic group has none.
 	Rejoining map[string]bool
 	Lockstep  bool
 	// LeaveTogether defers the leaves of a stopping process.

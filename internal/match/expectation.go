@@ -181,6 +181,16 @@ func (v *evaluation) add(r *Record) {
 	v.retain(r)
 }
 
+// hasMatchedAll reports whether each pattern of a kind that ignores order has matched a record.
+func (v *evaluation) hasMatchedAll() bool {
+	return len(v.pairing.matchedClasses()) == len(v.pairing.index.classes)
+}
+
+// isSettled reports whether AtMostOnce holds, and would with any further records that resemble no pattern.
+func (v *evaluation) isSettled() bool {
+	return !v.final && v.withheld == nil && v.misses.looseCopy == "" && v.hasMatchedAll()
+}
+
 // fits reports whether the pattern at position i matches r. It remembers the result in place of the
 // parsed value, unless a predicate could change it.
 func (v *evaluation) fits(i int, r *Record) bool {

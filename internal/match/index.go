@@ -35,6 +35,8 @@ type table struct {
 	shapes []*shape
 	byID   map[shapeID]*shape
 	err    error // why some meanings of a pattern are missing
+
+	key, value origin // of a record that has these dialects
 }
 
 type shapeID struct {
@@ -90,9 +92,6 @@ func newIndex(patterns []Pattern) *index {
 // add appends a compiled pattern, and returns its class.
 func (x *index) add(p *Pattern) *class {
 	plain := x.tables[dialects{}]
-	if len(x.tables) > 1 { // tableFor builds the others again
-		x.tables = map[dialects]*table{{}: plain}
-	}
 	x.comparesKeys, x.comparesJSON = x.comparesKeys || !p.AnyKey, x.comparesJSON || p.isJSON()
 	b := x.locate(plain, p)
 	at := slices.IndexFunc(b.classes, func(c *class) bool {
@@ -101,14 +100,18 @@ func (x *index) add(p *Pattern) *class {
 	if at < 0 {
 		at, b.classes = len(b.classes), append(b.classes, &class{pattern: p})
 		x.classes = append(x.classes, b.classes[at])
+		for _, t := range x.tables {
+			if t != plain {
+				x.addMeanings(t, b.classes[at])
+			}
+		}
 	}
 	b.classes[at].size++
 	x.classOf = append(x.classOf, b.classes[at])
 	return b.classes[at]
 }
 
-// locate returns the bucket of p in t, which it adds if necessary.
-func (x *index) locate(t *table, p *Pattern) *bucket {
+func shapeOf(p *Pattern) shapeID {
 	id := shapeID{p.AnyKey, p.JSONKey, p.HasPartition, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
 	if p.Mode == JSONSubset {
 		id.fields = string(appendJSON(nil, p.root, nil))
@@ -116,13 +119,18 @@ func (x *index) locate(t *table, p *Pattern) *bucket {
 	if p.key.root != nil {
 		id.keyFields = string(appendJSON(nil, p.key.root, nil))
 	}
+	return id
+}
+
+// locate returns the bucket of p in t, which it adds if necessary.
+func (x *index) locate(t *table, p *Pattern) *bucket {
+	id := shapeOf(p)
 	s := t.byID[id]
 	if s == nil {
 		s = &shape{p, map[bucketID]*bucket{}}
 		t.byID[id], t.shapes = s, append(t.shapes, s)
 	}
-	r := Record{key: &p.key, Value: p.Value, Headers: p.Headers, Partition: p.Partition, Timestamp: p.Timestamp.UnixMilli()}
-	x.key = s.appendKey(x.key[:0], &r, p.root)
+	x.key = s.appendPatternKey(x.key[:0], p)
 	b := s.bucketFor(nil, x.key)
 	for _, h := range p.HasHeaders {
 		x.key = appendHeader(x.key[:0], h)
@@ -144,35 +152,35 @@ func (x *index) tableFor(r *Record) *table {
 	if t := x.tables[id]; t != nil {
 		return t
 	}
-	t := &table{byID: map[shapeID]*shape{}}
+	t := &table{byID: map[shapeID]*shape{}, key: key.origin, value: doc.origin}
 	for _, c := range x.classes {
-		keys, values := c.pattern.keysFor(key.origin), c.pattern.valuesFor(doc.origin)
-		t.err = cmp.Or(t.err, keys.err, values.err)
-		for _, key := range keys.list {
-			for _, value := range values.list {
-				respelled := *c.pattern
-				respelled.key, respelled.root = keyForm{text: key.text, root: key.root}, value.root
-				if respelled.JSONKey {
-					respelled.key = parsedKey(key.text, key.root)
-				}
-				b := x.locate(t, &respelled)
-				b.classes = append(b.classes, c)
-			}
-		}
+		x.addMeanings(t, c)
 	}
 	x.tables[id] = t
 	return t
+}
+
+func (x *index) addMeanings(t *table, c *class) {
+	keys, values := c.pattern.keysFor(t.key), c.pattern.valuesFor(t.value)
+	t.err = cmp.Or(t.err, keys.err, values.err)
+	for _, key := range keys.list {
+		for _, value := range values.list {
+			respelled := *c.pattern
+			respelled.key, respelled.root = keyForm{text: key.text, root: key.root}, value.root
+			if respelled.JSONKey {
+				respelled.key = parsedKey(key.text, key.root)
+			}
+			b := x.locate(t, &respelled)
+			b.classes = append(b.classes, c)
+		}
+	}
 }
 
 // lookup returns the classes that match r.
 func (x *index) lookup(r *Record) (found []*class) {
 	x.lookups++
 	for _, s := range x.tableFor(r).shapes {
-		var root any
-		if s.example.isJSON() {
-			root = r.document().root
-		}
-		x.key = s.appendKey(x.key[:0], r, root)
+		x.key = s.appendRecordKey(x.key[:0], r)
 		found = x.appendMatches(found, s, s.buckets[bucketID{nil, string(x.key)}], r)
 	}
 	return found
@@ -197,6 +205,19 @@ func (x *index) appendMatches(found []*class, s *shape, b *bucket, r *Record) []
 		}
 	}
 	return found
+}
+
+func (s *shape) appendPatternKey(dst []byte, p *Pattern) []byte {
+	r := Record{key: &p.key, Value: p.Value, Headers: p.Headers, Partition: p.Partition, Timestamp: p.Timestamp.UnixMilli()}
+	return s.appendKey(dst, &r, p.root)
+}
+
+func (s *shape) appendRecordKey(dst []byte, r *Record) []byte {
+	var root any
+	if s.example.isJSON() {
+		root = r.document().root
+	}
+	return s.appendKey(dst, r, root)
 }
 
 // appendKey encodes the fields of r that the shape compares. root is r's parsed value.

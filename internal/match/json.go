@@ -60,7 +60,7 @@ func (r *Record) decodeValue(doc *document) (any, error) {
 		return nil, errors.New("the value is not JSON; if a schema registry's serializer wrote it, " +
 			r.audience.Pick("use package schemaregistry or Decode", "give that serializer the registry of -schema-registry"))
 	case r.decode != nil:
-		decoded, err := r.decode(bytes.Clone(value))
+		decoded, err := (*r.decode)(bytes.Clone(value))
 		if err != nil {
 			return nil, fmt.Errorf("the decoder failed: %w", err)
 		}

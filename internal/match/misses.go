@@ -172,21 +172,33 @@ func (m *misses) observeKey(c *class, r *Record) {
 	}
 }
 
-// relax builds loose and anyKey. It does not relax a pattern that accepts any value, because every
-// record would resemble it, nor one with predicates, because they may rely on the other conditions.
+// mayBeRelaxed is false for a pattern that accepts any value, because every record would resemble it, and
+// for one with predicates, because they may rely on the other conditions.
+func (p *Pattern) mayBeRelaxed() bool { return p.Mode != AnyValue && len(p.Predicates) == 0 }
+
+// loosened returns a pattern that ignores the timestamp and further headers, if p may be relaxed.
+func (p *Pattern) loosened() Pattern {
+	loose := *p
+	if p.mayBeRelaxed() {
+		loose.Timestamp, loose.Headers, loose.HasHeaders = time.Time{}, nil, slices.Concat(p.HasHeaders, p.Headers)
+	}
+	return loose
+}
+
+// relax builds loose and anyKey.
 func (m *misses) relax() {
 	m.anyKey, m.anyKeyOf = newIndex(nil), make([]*class, len(m.patterns))
 	m.keyMisses, m.otherKey = map[keyMiss]int{}, map[*class]string{}
 	var loose []Pattern
 	for i, p := range m.patterns {
-		if p.Mode == AnyValue || len(p.Predicates) > 0 {
+		if !p.mayBeRelaxed() {
 			continue
 		}
 		if !p.Timestamp.IsZero() || p.Headers != nil {
 			if loose == nil {
 				loose = slices.Clone(m.patterns)
 			}
-			loose[i].Timestamp, loose[i].Headers, loose[i].HasHeaders = time.Time{}, nil, slices.Concat(p.HasHeaders, p.Headers)
+			loose[i] = p.loosened()
 		}
 		if !p.AnyKey {
 			m.anyKeyOf[i] = m.anyKey.add(p.withAnyKey())
@@ -202,12 +214,7 @@ func (m *misses) why(p *pairing) string {
 	if m.count == 0 {
 		return "" // every record has matched
 	}
-	hasMatched := map[*class]bool{}
-	for _, c := range p.candidates {
-		for _, class := range c.classes {
-			hasMatched[class] = true
-		}
-	}
+	hasMatched := p.matchedClasses()
 	for i, class := range p.index.classOf {
 		if hasMatched[class] || m.count <= class.size {
 			continue

@@ -74,6 +74,17 @@ func (class *class) assign(c *candidate) {
 	}
 }
 
+// matchedClasses returns the classes that match one of the candidates.
+func (p *pairing) matchedClasses() map[*class]bool {
+	matched := map[*class]bool{}
+	for _, c := range p.candidates {
+		for _, class := range c.classes {
+			matched[class] = true
+		}
+	}
+	return matched
+}
+
 // partners returns each pattern's record, or nil, and the duplicates.
 func (p *pairing) partners() (partners, surplus []*Record) {
 	byClass := map[*class][]*Record{}

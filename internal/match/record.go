@@ -44,7 +44,7 @@ type Record struct {
 	fits       bool              // the pattern tried matches the record
 	tried      int32             // a position in the patterns of an ordered evaluation, plus 1
 	hasSubject bool              // the schema registry has a subject for the values of its topic
-	decode     Decoder
+	decode     *Decoder
 	schemas    schemas.Registry // nil if the cluster has none
 	doc        *document        // the parsed value, once a pattern has needed it
 	key        *keyForm         // likewise

@@ -21,6 +21,8 @@ func (s *partitions) add(p int, key, value string) {
 	s.records[p] = append(s.records[p], Record{Key: []byte(key), Value: []byte(value), Partition: int32(p), Offset: int64(len(s.records[p]))})
 }
 
+func (*partitions) Revision(string) uint64 { return 0 }
+
 func (s *partitions) Extent(string) (e Extent, _ error) {
 	for _, records := range s.records {
 		e.Partitions = append(e.Partitions, Offsets{End: int64(len(records))})

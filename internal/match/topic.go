@@ -14,6 +14,8 @@ import (
 type Source interface {
 	// Extent returns the current size of a topic.
 	Extent(topic string) (Extent, error)
+	// Revision returns a number that changes whenever Extent may, or 0 if the source cannot tell.
+	Revision(topic string) uint64
 	// Scan calls yield for a partition's records from an offset on, without transaction markers, until
 	// yield returns false. yield may keep the record.
 	Scan(topic string, partition int32, from int64, yield func(*Record) bool) error
@@ -30,6 +32,7 @@ type Source interface {
 // Extent identifies a topic and says how far it can be read.
 type Extent struct {
 	ID         [16]byte
+	Revision   uint64 // see Source
 	Partitions []Offsets
 	// Truncations lists, by partition, the end offset after each truncation, oldest first.
 	Truncations map[int32][]int64
@@ -46,7 +49,7 @@ type Topic struct {
 	Tracker       *Tracker
 	Name          string
 	ReadCommitted bool
-	Decode        Decoder
+	Decode        *Decoder         // may be nil; a pointer tells decoders apart
 	Schemas       schemas.Registry // nil if the cluster has none
 	Audience      audience.Audience
 	Memory        Memory
@@ -115,6 +118,9 @@ type Search struct {
 	needs   func(*Record) bool // see Search.withholds
 	began   []Offsets          // at the first read
 
+	isNarrow bool    // the current read may skip the records that no pattern can match
+	places   *places // of the other records; nil if the last read has skipped none
+
 	state   *topicState
 	version int
 	extent  Extent
@@ -146,7 +152,7 @@ func (s *Search) Step() (accepted []*Record, ok bool) {
 		return nil, s.err == nil && !s.eval.final && s.eval.withheld == nil
 	}
 	for s.invalid == nil {
-		if s.err = s.read(); s.err != nil {
+		if s.err = s.readNeeded(); s.err != nil {
 			break
 		}
 		if s.expectation.Kind == AtMostOnce && !s.rulesOutCopies() {
@@ -184,7 +190,7 @@ func (s *Search) commit(accepted []*Record) bool {
 	}
 	s.state.mark(accepted)
 	if kind := s.expectation.Kind; kind == AtLeastOnce || kind == AtMostOnce {
-		s.state.standing = append(s.state.standing, standing{s.topic, s.expectation, s.extent.Partitions})
+		s.state.standing = append(s.state.standing, standing{s.topic, s.expectation, s.extent.Partitions, s.eval.hasMatchedAll()})
 	}
 	return true
 }
@@ -204,12 +210,32 @@ func (s *Search) Err() error { return s.err }
 
 // Changed reports whether another Step could have a different result. It runs no user code.
 func (s *Search) Changed() bool {
-	extent, err := s.topic.Source.Extent(s.topic.Name)
-	if err != nil {
-		return false
+	extent, isSame := s.extent, true
+	if extent.Revision == 0 || extent.Revision != s.topic.Source.Revision(s.topic.Name) {
+		var err error
+		if extent, err = s.topic.Source.Extent(s.topic.Name); err != nil {
+			return false
+		}
+		if isSame = extent.ID == s.extent.ID && slices.Equal(extent.Partitions, s.extent.Partitions); isSame {
+			s.extent.Revision = extent.Revision
+		}
 	}
 	_, version := s.topic.Tracker.state(s.topic.Name, extent)
-	return version != s.version || extent.ID != s.extent.ID || !slices.Equal(extent.Partitions, s.extent.Partitions)
+	return version != s.version || !isSame
+}
+
+// readNeeded is read, but AtMostOnce first tries only the offsets at which its records can be. The other
+// records matter only for a failure, or as evidence that a pattern without a match is wrong.
+func (s *Search) readNeeded() error {
+	if s.expectation.Kind == AtMostOnce {
+		s.isNarrow = true
+		err := s.read()
+		s.isNarrow = false
+		if err != nil || s.places == nil || s.invalid != nil || s.eval.isSettled() {
+			return err
+		}
+	}
+	return s.read()
 }
 
 func (s *Search) read() error {
@@ -226,6 +252,9 @@ func (s *Search) read() error {
 	if state, version := s.topic.Tracker.state(s.topic.Name, extent); state != s.state || version != s.version || isStale {
 		s.state, s.version, s.next, s.eval, before = state, version, map[int32]int64{}, newEvaluation(s.expectation), nil
 		s.eval.diffBytes = s.topic.diffBytes()
+	}
+	if s.places = nil; s.isNarrow {
+		s.places = s.locate()
 	}
 	for p, offsets := range extent.Partitions {
 		if p < len(before) && before[p] == offsets {
@@ -276,19 +305,27 @@ func (s *Search) readHistory(p int32) error {
 	}
 	s.next[p] = matched.from
 	mu.Unlock()
-	return s.topic.Source.ScanHistory(s.topic.Name, p, from, s.topic.presenting(func(r *Record) bool {
-		mu.Lock()
-		isSkipped := onlyUnmatched && matched.has(r.Offset)
-		mu.Unlock()
-		switch {
-		case isSkipped:
-		case s.topic.counts(r):
-			return s.add(r)
-		case s.eval.withheld == nil && s.withholds(r):
-			s.eval.withheld = r
+	for _, span := range s.places.in(p, from) {
+		err := s.topic.Source.ScanHistory(s.topic.Name, p, span.From, s.topic.presenting(func(r *Record) bool {
+			mu.Lock()
+			isSkipped := onlyUnmatched && matched.has(r.Offset)
+			mu.Unlock()
+			switch {
+			case r.Offset >= span.To:
+				return false
+			case isSkipped:
+			case s.topic.counts(r):
+				return s.add(r)
+			case s.eval.withheld == nil && s.withholds(r):
+				s.eval.withheld = r
+			}
+			return true
+		}))
+		if err != nil || s.invalid != nil {
+			return err
 		}
-		return true
-	}))
+	}
+	return nil
 }
 
 // add passes a record to the evaluation, and reports whether the read must continue.

@@ -12,6 +12,8 @@ type growingTopic struct {
 	afterRead  func()
 }
 
+func (*growingTopic) Revision(string) uint64 { return 0 }
+
 func (s *growingTopic) Extent(string) (e Extent, _ error) {
 	for _, values := range s.partitions {
 		e.Partitions = append(e.Partitions, Offsets{Stable: int64(len(values)), End: int64(len(values))})

@@ -19,27 +19,8 @@ type topicState struct {
 	version    int      // changes whenever records are marked or truncated
 	partitions map[int32]*offsetSet
 	standing   []standing
-}
-
-// standing is an AtLeastOnce or AtMostOnce that passed. It also covers records that arrive later.
-type standing struct {
-	topic Topic
-	Expectation
-	read []Offsets // when it passed
-}
-
-// hasNewRecords reports whether the topic has records that the assertion could not see.
-func (s standing) hasNewRecords(now Extent) bool {
-	for p, o := range now.Partitions {
-		var before Offsets
-		if p < len(s.read) {
-			before = s.read[p]
-		}
-		if o.End != before.End || o.Stable != before.Stable {
-			return true
-		}
-	}
-	return false
+	watch      *watch // nil while a search uses it
+	locator    locator
 }
 
 // offsetSet holds the offsets below from that are not skipped, and those in more.

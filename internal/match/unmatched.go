@@ -18,38 +18,44 @@ func (s *Search) readRest() error {
 		s.began = extent.Partitions
 	}
 	state, _ := t.Tracker.state(t.Name, extent)
-	t.Tracker.mu.Lock()
-	earlier := slices.Clone(state.standing)
-	t.Tracker.mu.Unlock()
+	w := t.Tracker.takeWatch(state)
+	w.readNew(extent)
 	// Every AtMostOnce is checked against the whole topic, whichever assertions accepted the copies.
 	var broken []string
 	var unchecked string
 	var withheld *Record
-	holding := earlier[:0]
-	for _, e := range earlier {
-		if e.Kind == AtMostOnce {
-			again := e.topic.newSearch(e.Expectation)
-			again.began = s.began
-			if err := again.read(); err != nil {
-				return err
-			}
-			if again.Final() && !again.CannotCheck() {
-				broken = append(broken, t.Audience.Pick("    an earlier AtMostOnce no longer holds: ", "    an earlier at_most_once no longer holds: ")+
-					strings.TrimSpace(again.eval.diff()))
-				continue
-			}
-			if e.hasNewRecords(again.extent) { // otherwise it has seen the records that are deleted by now
-				again.rulesOutCopies()
-			}
-			unchecked, withheld = cmp.Or(unchecked, again.eval.unchecked), cmp.Or(withheld, again.eval.withheld)
+	isBroken := map[*watched]bool{}
+	for _, e := range w.suspects() {
+		again := e.topic.newSearch(e.Expectation)
+		again.began = s.began
+		if err := again.read(); err != nil {
+			return err
 		}
-		holding = append(holding, e)
+		if isBroken[e] = again.Final() && !again.CannotCheck(); isBroken[e] {
+			broken = append(broken, t.Audience.Pick("    an earlier AtMostOnce no longer holds: ", "    an earlier at_most_once no longer holds: ")+
+				strings.TrimSpace(again.eval.diff()))
+			continue
+		}
+		if e.hasNewRecords(again.extent) { // otherwise it has seen the records that are deleted by now
+			again.rulesOutCopies()
+		}
+		unchecked, withheld = cmp.Or(unchecked, again.eval.unchecked), cmp.Or(withheld, again.eval.withheld)
+		w.noteCheck(e, again)
 	}
-	s.parses = slices.ContainsFunc(holding, standing.comparesJSON)
-	s.ignores, s.needs = acceptedBy(holding), s.unlessDuplicate(holding)
+	accepting := w.accepting
+	if len(broken) > 0 {
+		accepting = acceptors{}
+		for _, e := range w.all {
+			if !isBroken[e] {
+				accepting.add(e.standing)
+			}
+		}
+	}
+	s.parses, s.ignores, s.needs = accepting.comparesJSON, accepting.accepts, s.unlessDuplicate(w.all)
 	if err := s.read(); err != nil {
 		return err
 	}
+	t.Tracker.keepWatch(state, w)
 	v := s.eval
 	v.trim()
 	v.broken, v.withheld = broken, cmp.Or(v.withheld, withheld)
@@ -76,30 +82,47 @@ func (s *Search) noteChecked() {
 // Unmatched returns the number of records that have made NoMore fail.
 func (s *Search) Unmatched() int { return len(s.eval.records) + s.eval.omitted }
 
-// acceptedBy returns a function that reports whether a record matches a pattern of these assertions.
-func acceptedBy(earlier []standing) func(*Record) bool {
-	indexes := make([]*index, len(earlier))
-	return func(r *Record) bool {
-		for i, e := range earlier {
-			if indexes[i] == nil {
-				indexes[i] = newIndex(e.Patterns)
-			}
-			seen := *r // as the handle of that assertion sees it
-			if e.topic.present(&seen); e.topic.counts(r) && len(indexes[i].lookup(&seen)) > 0 {
-				return true
-			}
-		}
-		return false
+// acceptors has the patterns of earlier assertions, in one index for each way of reading the topic.
+type acceptors struct {
+	views        []Topic
+	indexes      []*index
+	comparesJSON bool
+}
+
+// add adds an assertion, and returns the position of its view.
+func (a *acceptors) add(e standing) (view int) {
+	if view = slices.IndexFunc(a.views, e.topic.readsLike); view < 0 {
+		view, a.views, a.indexes = len(a.views), append(a.views, e.topic), append(a.indexes, newIndex(nil))
 	}
+	for i := range e.Patterns {
+		a.indexes[view].add(&e.Patterns[i])
+	}
+	a.comparesJSON = a.comparesJSON || e.comparesJSON()
+	return view
+}
+
+// accepts reports whether a record matches one of the patterns.
+func (a *acceptors) accepts(r *Record) bool {
+	for i, view := range a.views {
+		seen := *r // as the handle of that assertion sees it
+		if view.present(&seen); view.counts(r) && len(a.indexes[i].lookup(&seen)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+func (t Topic) readsLike(other Topic) bool {
+	return t.ReadCommitted == other.ReadCommitted && t.Decode == other.Decode && t.Schemas == other.Schemas
 }
 
 // unlessDuplicate returns a function that reports false for a record that an earlier AtLeastOnce will
 // accept once it is committed. It ignores the patterns that need user code, which may rely on seeing
 // only committed records.
-func (s *Search) unlessDuplicate(earlier []standing) func(*Record) bool {
-	var isDuplicate func(*Record) bool
+func (s *Search) unlessDuplicate(earlier []*watched) func(*Record) bool {
+	var duplicates *acceptors
 	return func(r *Record) bool {
-		if isDuplicate == nil {
+		if duplicates == nil {
 			all := standing{topic: s.topic} // as one assertion, so that a record costs one lookup
 			all.topic.ReadCommitted, all.topic.Decode = false, nil
 			for _, e := range earlier {
@@ -110,8 +133,9 @@ func (s *Search) unlessDuplicate(earlier []standing) func(*Record) bool {
 					}
 				}
 			}
-			isDuplicate = acceptedBy([]standing{all})
+			duplicates = &acceptors{}
+			duplicates.add(all)
 		}
-		return !isDuplicate(r)
+		return !duplicates.accepts(r)
 	}
 }

@@ -36,6 +36,7 @@ interface GroupList { groups: GroupSummary[]; gap: string } // gap is only for t
 interface Group extends GroupSummary {
   assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[];
   disconnected: string[]; // only for the page; see pageGroup in ../api/group_page.go
+  shared_ids: Record<string, { in_group: boolean; other_groups: string[] | null } | undefined>; // likewise
 }
 interface Member {
   id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions;

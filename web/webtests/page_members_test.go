@@ -39,3 +39,32 @@ func TestMemberTableAgreesWithTheChart(t *testing.T) {
 	awaitState(healthy, "Joined")
 	require.Empty(t, b.get("groups/billing", "disconnected"), "the public response has no new field")
 }
+
+func TestPauseOfASharedClientIDSaysWhatItBlocks(t *testing.T) {
+	b := start(t, "-topic", "orders:2")
+	for i := range 2 {
+		b.consume("billing", "worker")
+		b.awaitStable("billing", i+1)
+	}
+	b.consume("audit", "worker")
+	b.awaitStable("audit", 1)
+	p := open(t, b.pageURL)
+
+	p.visit("groups?name=audit", "Offsets")
+	p.click("Pause worker")
+	p.awaitText("also in these groups: billing")
+	p.click("Cancel")
+	require.Equal(t, "[]", b.get("cluster", "paused_clients"))
+
+	p.visit("groups?name=billing", "Offsets", "worker (2)")
+	p.click("Pause worker")
+	p.awaitText("blocks only this member's heartbeats")
+	p.press("dialog button.primary", "\r")
+	p.await(`[...document.querySelectorAll("td .badge")].filter((e) => e.textContent === "Paused").length === 1`)
+	b.post("clock/fast-forward", `{"duration":"1m"}`)
+	b.awaitStable("billing", 1)
+	b.awaitStable("audit", 1)
+	p.awaitText("A client with the ID worker is paused")
+	p.click("Resume worker")
+	b.awaitStable("billing", 2)
+}

@@ -62,6 +62,9 @@ func (g *Group) Epoch() int32 { return g.groupEpoch }
 // Empty reports whether the group has no members.
 func (g *Group) Empty() bool { return len(g.members) == 0 }
 
+// Size returns the number of members.
+func (g *Group) Size() int { return len(g.members) }
+
 // HasMember reports whether a member has this ID.
 func (g *Group) HasMember(id string) bool { return g.members[id] != nil }
 

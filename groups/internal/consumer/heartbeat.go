@@ -175,7 +175,8 @@ func (co *Coordinator) process(r *request, req *kmsg.ConsumerGroupHeartbeatReque
 		}
 		// The previous epoch is accepted as the retry of a lost response, if the member owns no more
 		// than it was given.
-		if !r.joins && !m.AcceptsEpoch(req.MemberEpoch, r.listsOwned, r.owned) {
+		isFreeJoin := r.joins && (req.InstanceID != nil || g.controls.MayRejoin(g.id, m.id) || g.missedEpochByShortcut(m, r.client))
+		if !isFreeJoin && !m.AcceptsEpoch(req.MemberEpoch, r.listsOwned, r.owned) {
 			return membership.FencedEpoch("consumer", req.MemberEpoch, m.Epoch)
 		}
 		// A client may continue without a join, for example if it has missed the fence's response.

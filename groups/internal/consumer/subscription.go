@@ -83,6 +83,27 @@ func (co *Coordinator) MetadataChanged(old model.Metadata) {
 	}
 }
 
+// AddTopics adds the topics that a consumer group subscribes to or owns to a set. m has their names.
+func (co *Coordinator) AddTopics(id string, m model.Metadata, set map[string]bool) {
+	g := co.find(id)
+	if g == nil {
+		return
+	}
+	for _, topics := range []map[string]int{g.topicUsers, g.regexTopics} {
+		for name := range topics {
+			set[name] = true
+		}
+	}
+	for owned := range g.owners {
+		if t, ok := m.TopicByID(owned); ok {
+			set[t.Name] = true
+		}
+	}
+}
+
+// HasDeletedTopics reports whether the next MetadataChanged may have the name of a deleted topic to drop.
+func (co *Coordinator) HasDeletedTopics() bool { return len(co.deletedTopics) > 0 }
+
 // subscribedTopicsChanged reports whether a subscribed topic was created, deleted or expanded, or
 // has moved to other racks.
 func (g *Group) subscribedTopicsChanged(old model.Metadata) bool {

@@ -47,6 +47,12 @@ func (e *Enforcer) AlignsSessions(group string) bool {
 // HasExactCommitEpochs is groupcontrol.HasExactCommitEpochs.
 func (e *Enforcer) HasExactCommitEpochs() bool { return groupcontrol.HasExactCommitEpochs(e.store) }
 
+// MayRejoin reports whether a known member may join again whatever its epoch. A member that the test has
+// fenced always may, because Fence promises that.
+func (e *Enforcer) MayRejoin(group, member string) bool {
+	return !groupcontrol.ChecksJoinEpochs(e.store) || e.IsFenced(group, member)
+}
+
 // WriteFailed returns the error of a control whose records the log has rejected. It returns nil if
 // err is nil.
 func WriteFailed(group string, err *effects.Error) error {

@@ -9,6 +9,9 @@
 package directory
 
 import (
+	"iter"
+	"maps"
+
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -50,6 +53,9 @@ func (d *Directory) Len() int { return len(d.entries) }
 
 // IDs returns the group IDs in ascending order.
 func (d *Directory) IDs() []string { return sorted.Keys(d.entries) }
+
+// All yields the entries in no particular order.
+func (d *Directory) All() iter.Seq[*Entry] { return maps.Values(d.entries) }
 
 // Entry returns the entry of an ID, or nil.
 func (d *Directory) Entry(id string) *Entry { return d.entries[id] }

@@ -20,6 +20,8 @@ type Group interface {
 	// Empty reports whether the group has no members and waits for none.
 	Empty() bool
 	HasMember(id string) bool
+	// Size returns the number of members.
+	Size() int
 	// Snapshot returns the fields of the state other than ID, HeldAt and the offsets.
 	Snapshot() model.State
 

@@ -46,6 +46,9 @@ func (m *Metadata) LastCreated() int64                    { return m.created }
 
 func (m *Metadata) DeletedSince(int64) ([]string, bool) { return nil, false }
 
+// ChangedSince implements model.Metadata.
+func (m *Metadata) ChangedSince(int64) ([]string, bool) { return nil, false }
+
 func (m *Metadata) TopicByID(id assignors.TopicID) (model.Topic, bool) {
 	for _, t := range m.Topics {
 		if t.ID == id {

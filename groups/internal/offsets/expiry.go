@@ -2,6 +2,8 @@ package offsets
 
 import (
 	"cmp"
+	"math"
+	"time"
 
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
@@ -18,6 +20,57 @@ func (m *Manager) StartExpiry() {
 	m.ctx.Start(&m.expiry, m.ctx.Config.OffsetsRetentionCheck)
 }
 
+// NextExpiry returns the first check that would delete something in the current state. It may omit one
+// after until.
+func (m *Manager) NextExpiry(until time.Time) (check model.Timer, ok bool) {
+	if m.ctx.ReadOnly || !m.expiry.Running() || m.expiry.At().After(until) {
+		return check, false
+	}
+	first := int64(math.MaxInt64)
+	for e := range m.groups.All() {
+		first = min(first, m.firstExpiry(e))
+	}
+	check = m.expiry.Describe()
+	if ok = first <= until.UnixMilli(); ok {
+		check.Deadline = m.firstCheckFrom(time.UnixMilli(first))
+	}
+	return check, ok
+}
+
+// firstExpiry returns the time from which expireGroup deletes something, in Unix milliseconds.
+func (m *Manager) firstExpiry(e *directory.Entry) int64 {
+	g, first := m.groupOf(e), int64(math.MaxInt64)
+	base, mayExpire := g.ExpirationBase()
+	switch {
+	case !mayExpire:
+		return first
+	case e.Offsets.Empty() && g.Empty():
+		return 0
+	}
+	for tp, v := range e.Offsets.Committed.All() {
+		if !isKept(e, g, tp) {
+			first = min(first, m.expiresAt(v, base))
+		}
+	}
+	return first
+}
+
+// PassChecks omits the checks before a time. A shard without groups keeps its next check, which is then
+// late, and begins a new interval.
+func (m *Manager) PassChecks(to time.Time) {
+	if m.groups.Len() > 0 && m.expiry.Running() && m.expiry.At().Before(to) {
+		m.ctx.Timers.Start(&m.expiry, m.firstCheckFrom(to))
+	}
+}
+
+func (m *Manager) firstCheckFrom(at time.Time) time.Time {
+	next, interval := m.expiry.At(), max(m.ctx.Config.OffsetsRetentionCheck, time.Millisecond)
+	if !next.Before(at) {
+		return next
+	}
+	return next.Add((at.Sub(next) - 1) / interval * interval).Add(interval)
+}
+
 // expire runs one check. What the log rejects is left for the next one.
 func (m *Manager) expire() {
 	if m.ctx.ReadOnly {
@@ -30,18 +83,27 @@ func (m *Manager) expire() {
 	deletions.WriteInBatches(m.ctx)
 }
 
-func (m *Manager) expireGroup(e *directory.Entry, deletions *effects.Deletions) {
-	g := e.Group
-	if g == nil {
-		g = m.simpleGroup(e.ID)
+func (m *Manager) groupOf(e *directory.Entry) directory.Group {
+	if e.Group == nil {
+		return m.simpleGroup(e.ID)
 	}
+	return e.Group
+}
+
+// isKept reports whether an offset is in use, so that it does not expire.
+func isKept(e *directory.Entry, g directory.Group, tp offsetstore.TopicPartition) bool {
+	return g.SubscribedTo(tp.Topic) || e.Offsets.IsPending(tp)
+}
+
+func (m *Manager) expireGroup(e *directory.Entry, deletions *effects.Deletions) {
+	g := m.groupOf(e)
 	base, mayExpire := g.ExpirationBase()
 	if !mayExpire {
 		return
 	}
 	anyLeft := len(e.Offsets.Pending) > 0
 	for tp, v := range e.Offsets.Committed.All() {
-		if g.SubscribedTo(tp.Topic) || e.Offsets.IsPending(tp) || !m.isExpired(v, base) {
+		if isKept(e, g, tp) || m.ctx.Now.UnixMilli() < m.expiresAt(v, base) {
 			anyLeft = true
 			continue
 		}
@@ -56,12 +118,11 @@ func (m *Manager) expireGroup(e *directory.Entry, deletions *effects.Deletions) 
 	}
 }
 
-// isExpired reports whether an offset's retention has passed since base, or since its commit if base
-// is 0. OffsetCommit versions 2 to 4 may set their own expiry instead.
-func (m *Manager) isExpired(v offsetstore.Entry, base int64) bool {
-	now := m.ctx.Now.UnixMilli()
+// expiresAt returns the end of an offset's retention, which begins at base, or at its commit if base is 0.
+// OffsetCommit versions 2 to 4 may set their own expiry instead.
+func (m *Manager) expiresAt(v offsetstore.Entry, base int64) int64 {
 	if v.Expire != -1 {
-		return now >= v.Expire
+		return v.Expire
 	}
-	return now-cmp.Or(base, v.Commit) >= m.ctx.Config.OffsetsRetention.Milliseconds()
+	return cmp.Or(base, v.Commit) + m.ctx.Config.OffsetsRetention.Milliseconds()
 }

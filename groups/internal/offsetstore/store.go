@@ -119,3 +119,13 @@ func (o *Store) decrementPending(tp TopicPartition) {
 func (tp TopicPartition) AsMap() map[string][]int32 {
 	return map[string][]int32{tp.Topic: {tp.Partition}}
 }
+
+// AddTopics adds the topics that have a committed or a pending offset to a set.
+func (o *Store) AddTopics(set map[string]bool) {
+	for topic := range javaorder.All(&o.Committed.entries.topics) {
+		set[topic] = true
+	}
+	for topic := range javaorder.All(&o.pendingCount.topics) {
+		set[topic] = true
+	}
+}

@@ -96,6 +96,9 @@ func (r *Roster[M]) Epoch() int32 { return r.GroupEpoch }
 // Empty reports whether the group has no members.
 func (r *Roster[M]) Empty() bool { return len(r.Members) == 0 }
 
+// Size returns the number of members.
+func (r *Roster[M]) Size() int { return len(r.Members) }
+
 // HasMember reports whether a member has this ID.
 func (r *Roster[M]) HasMember(id string) bool {
 	_, ok := r.Members[id]

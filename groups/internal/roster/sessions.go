@@ -42,8 +42,10 @@ func (r *Roster[M]) Admit(id string, epoch int32, mayLag func(M) bool) *effects.
 	m := member.common()
 	switch {
 	case r.Controls.TakeFence(r.ID, id):
+		r.Controls.KeepFenced(r.ID, id)
 		return effects.Errorf(errcode.FencedMemberEpoch, "Member %s with epoch %d was fenced by the test.", id, m.Epoch)
-	case epoch == membership.JoinEpoch, epoch == m.Epoch, epoch == m.PreviousEpoch && mayLag(member):
+	case epoch == membership.JoinEpoch && r.Controls.MayRejoin(r.ID, id), epoch == m.Epoch, epoch == m.PreviousEpoch && mayLag(member):
+		r.Controls.EndFence(r.ID, id)
 		return nil
 	}
 	return membership.FencedEpoch(r.schema.Protocol, epoch, m.Epoch)

@@ -25,6 +25,7 @@ type connClient struct {
 	// These fields describe its latest request that reached a shard. They belong to the loop.
 	lastTicket  groups.Ticket
 	lastRequest time.Time // wall-clock time
+	member      string    // its member ID, or ""
 }
 
 // senderOf returns the client that sent a group request.
@@ -57,7 +58,7 @@ func (c *connClient) Link() members.Link {
 	conn := c.conn
 	return members.Link{
 		Open:          conn.IsOpen(),
-		Paused:        c.pauser.Paused(conn.FullName(c.ID), conn.NodeID(), wire.Heartbeat),
+		Paused:        c.pauser.Paused(conn.FullName(c.ID), c.member, conn.NodeID(), wire.Heartbeat),
 		Crashed:       conn.Owner != nil && conn.Owner.CutOff.Load(),
 		Held:          conn.Blocked.Load() != 0,
 		HeartbeatHeld: conn.Blocked.Heartbeat(),

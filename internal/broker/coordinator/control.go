@@ -42,6 +42,7 @@ func (c *Controls) onShard(group string, do func(now time.Time, sh *shard) error
 				group, p.State.Load().Replicas, protocol.OffsetsTopic, p.Index)
 		}
 		c.co.dirty[p.Index] = struct{}{}
+		sh.revisingSteps++
 		return do(now, sh)
 	})
 }

@@ -36,7 +36,7 @@ type Options struct {
 // Pauser reports which clients a test has paused or disturbed.
 type Pauser interface {
 	// Paused reports whether a client's requests of one API are blocked at a broker.
-	Paused(client string, broker int32, key wire.Key) bool
+	Paused(client, member string, broker int32, key wire.Key) bool
 	// PauseOf returns a function that waits out the request's pause, or nil if it has none.
 	PauseOf(*transport.Request) (wait func() error)
 	// LastFault returns the wall-clock time at which a rule or a pause last acted on a scope's client.

@@ -36,12 +36,12 @@ func (sh *shard) inRebalance() (all []membership) {
 }
 
 // Resumed gives the disconnected members of some clients time to reconnect. triedToReconnect gets a
-// client's full name and its coordinator. It runs on the loop.
-func (co *Groups) Resumed(triedToReconnect func(client string, broker int32) bool) {
+// client's full name, its member ID and its coordinator. It runs on the loop.
+func (co *Groups) Resumed(triedToReconnect func(client, member string, broker int32) bool) {
 	for _, id := range co.clients.Occupied() {
 		co.clients.Group(id).ExpectReconnects(time.Now(), func(client *members.Client) bool {
 			c := connected(client)
-			return c != nil && triedToReconnect(c.conn.FullName(c.ID), c.conn.NodeID())
+			return c != nil && triedToReconnect(c.conn.FullName(c.ID), c.member, c.conn.NodeID())
 		})
 	}
 }

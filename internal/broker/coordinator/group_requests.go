@@ -112,7 +112,10 @@ func (co *Groups) dispatch(sh *shard, group string, w *waitingRequest) {
 	co.dirty[sh.partition] = struct{}{}
 	co.endAbsenceByRequest(&w.Request)
 	if c := connected(w.Sender); c != nil {
-		c.lastTicket, c.lastRequest = w.Ticket, time.Now()
+		if c.lastTicket == 0 { // a member has the client ID of its latest connection
+			sh.revisingSteps++
+		}
+		c.lastTicket, c.lastRequest, c.member = w.Ticket, time.Now(), cmp.Or(wire.SenderOf(w.Body), c.member)
 	}
 	co.clients.Group(group).Dispatched(time.Now(), sh, &w.Request)
 	recordRequest(co.ledger, &w.Request, now)

@@ -73,6 +73,8 @@ type shard struct {
 
 	loadedAt    time.Time     // wall-clock time
 	loadedAfter groups.Ticket // the last one that was issued before that
+
+	revisingSteps uint64 // see Revision
 }
 
 // Writable implements members.Shard.
@@ -84,6 +86,9 @@ func newCoordinator(d Deps, o Options) *Groups {
 	co.stopping, co.replaced = map[*transport.Owner]time.Time{}, map[string][]replacedMember{}
 	co.ledger = ledger.New(ledgerEnv{co})
 	co.ledger.Audience, co.clients.Audience, co.lockstep = co.Audience, co.Audience, map[string]*lockstep{}
+	if o.Release.Before(4, 2) {
+		groupcontrol.CheckJoinEpochs(&co.controls)
+	}
 	if o.Release.Before(4, 3) {
 		groupcontrol.RequireExactCommitEpochs(&co.controls)
 	}
@@ -282,6 +287,9 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) { co.applyFo
 // applyFor carries out the effects of a shard's step: it writes the records, records the events and
 // sends the responses.
 func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e groups.Effects) {
+	if !keepsRevision(from, e) {
+		sh.revisingSteps++
+	}
 	for _, b := range e.Batches {
 		co.write(now, sh, b)
 	}
@@ -291,6 +299,9 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		co.endAbsenceByEvent(ev)
 		co.clients.Observe(time.Now(), sh, ev, from)
 		co.numberMember(ev, from)
+		if ev.Kind == groups.EventJoined && from != nil && connected(from.Sender) != nil { // the request may have had no ID
+			connected(from.Sender).member = ev.Member
+		}
 		co.Journal.Unresolved.Observe(ev)
 		if ev.Kind == groups.EventOffsetsExpired {
 			co.noteExpiredOffsets(ev)

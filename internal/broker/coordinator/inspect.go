@@ -71,12 +71,6 @@ func (co *Groups) Status(group, member string) members.Status {
 	return co.clients.Group(group).Status(time.Now(), member)
 }
 
-// AwaitsClient reports whether a change of a group waits for a live client. It runs on the loop.
-func (co *Groups) AwaitsClient(group string) bool {
-	s, _ := co.State(group)
-	return co.clients.Group(group).AwaitsClient(time.Now(), s, co.ledger.Ownership(group))
-}
-
 // TargetNeedsFastForward reports whether a group's next target may wait for time to pass on a clock
 // that only the test moves. It runs on the loop.
 func (co *Groups) TargetNeedsFastForward(s groups.State) bool {
@@ -120,6 +114,24 @@ func (co *Groups) OwnerOf(group, member string) *transport.Owner {
 		return c.conn.Owner
 	}
 	return nil
+}
+
+// MembersByClientID counts the members that belong to no supervised process, by client ID and group. It runs
+// on the loop.
+func (co *Groups) MembersByClientID() map[string]map[string]int {
+	counts := map[string]map[string]int{}
+	for _, group := range co.clients.Occupied() {
+		for _, c := range co.clients.Group(group).Clients() {
+			if c.Process != nil {
+				continue
+			}
+			if counts[c.ID] == nil {
+				counts[c.ID] = map[string]int{}
+			}
+			counts[c.ID][group]++
+		}
+	}
+	return counts
 }
 
 // IsDelayed reports whether a fault rule blocks the connection of a member's client. It runs on the loop.

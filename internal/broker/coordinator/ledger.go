@@ -129,6 +129,9 @@ func recordUse(l *ledger.Ledger, group string, req kmsg.Request) {
 	case *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest, *kmsg.OffsetFetchRequest:
 		if g, exists := l.Group(group); exists {
 			g.NoteUse()
+			if req.Key() == int16(wire.OffsetFetch) {
+				g.NoteOffsetFetch()
+			}
 		}
 	}
 }
@@ -185,10 +188,7 @@ func (e ledgerEnv) WithPartition(tp ledger.TopicPartition, fn func(*ledger.Parti
 }
 
 func (e ledgerEnv) Committed(group string, tp ledger.TopicPartition) (int64, bool) {
-	if sh := e.co.shardNow(group); sh != nil {
-		return sh.Committed(group, tp.Topic, tp.Partition)
-	}
-	return 0, false
+	return e.co.Committed(group, tp.Topic, tp.Partition)
 }
 
 // CommittedEpoch takes one snapshot for all events of a step, because a commit can have many partitions.

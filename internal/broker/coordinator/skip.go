@@ -154,13 +154,29 @@ func (s *Skipper) alignSessions(sh *shard, group string) {
 	groupcontrol.Update(&s.co.controls, group, func(c *groupcontrol.Controls) { c.AlignsSessions = false })
 }
 
-// NextEffectiveTimer returns the first timer that would change something if time were skipped, and
-// a function that fires it.
-func (s *Skipper) NextEffectiveTimer() (t groups.Timer, fire func(now time.Time), ok bool) {
+// NextEffectiveTimer returns the first timer that would change something if time were skipped to
+// target, and a function that fires it. The timer may end after target.
+func (s *Skipper) NextEffectiveTimer(target time.Time) (t groups.Timer, fire func(now time.Time), ok bool) {
 	sh, t, ok := s.nextTimer(func(sh *shard, t groups.Timer) bool {
-		return !t.IO && !sh.Idle(t) && !s.sessionStatus(t).Heartbeats()
+		return !t.IO && !sh.IsExpiryCheck(t) && !s.sessionStatus(t).Heartbeats()
 	})
+	for _, other := range s.co.order {
+		if ok && t.Deadline.Before(target) {
+			target = t.Deadline
+		}
+		if check, has := other.NextExpiry(target); has && (!ok || check.Deadline.Before(t.Deadline)) {
+			sh, t, ok = other, check, true
+		}
+	}
 	return t, func(now time.Time) { s.co.fireTimers(now, sh) }, ok
+}
+
+// PassIdleChecks omits the checks for expired offsets before a time, which must be no later than the
+// deadline of NextEffectiveTimer.
+func (s *Skipper) PassIdleChecks(to time.Time) {
+	for _, sh := range s.co.order {
+		sh.PassExpiryChecks(to)
+	}
 }
 
 // NextBlockingTimer returns the first timer that waits for a live client.

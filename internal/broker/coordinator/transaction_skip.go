@@ -154,7 +154,7 @@ func (tc *Transactions) mayEnd(open transactions.Description, conns []*transport
 	p, known := tc.producers[id] // a producer is unknown after a restart from a data directory
 	crashed := p.owner != nil && p.owner.CutOff.Load()
 	// Every kind of pause blocks heartbeats. One of only the group's requests makes a zombie, which is paused too.
-	paused := known && tc.groups.pauser.Paused(p.fullName(), sh.node, wire.Heartbeat)
+	paused := known && tc.groups.pauser.Paused(p.fullName(), "", sh.node, wire.Heartbeat)
 	// Clients often share an ID, so a hold counts only if it is in the way of this transaction.
 	held := slices.ContainsFunc(conns, func(c *transport.Conn) bool {
 		return c.Blocked.Load() != 0 && (c.ID == p.conn || c.Blocked.HasTransaction(id))

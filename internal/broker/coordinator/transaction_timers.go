@@ -8,7 +8,8 @@ import (
 )
 
 // This file has the periodic checks that abort timed-out transactions and expire unused IDs.
-// FastForward asks at each of its stops whether they have work, so that must not read every ID.
+// FastForward asks at each of its stops whether a check is due and has work. Timeouts are checked every
+// few seconds, so their answer must not read every ID.
 
 // schedule starts the checks.
 func (tc *Transactions) schedule() {
@@ -27,9 +28,13 @@ func (tc *Transactions) schedule() {
 	// A skip between two transactions must not change when the second one is aborted.
 	timeouts.KeepsPhase = tc.hasIDs
 
-	tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
+	unused := tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.applyUnasked(now, sh, sh.RemoveExpired(now)) })
-	}).Idle = func(time.Time) bool { return !tc.hasIDs() }
+	})
+	unused.KeepsPhase = tc.hasIDs
+	unused.Idle = func(until time.Time) bool {
+		return !tc.anyShard(func(sh *txnShard) bool { return sh.HasExpired(until) })
+	}
 }
 
 // agesBefore reports whether a shard has an ongoing transaction that ages before until. One that

@@ -54,6 +54,7 @@ type fetchOp struct {
 	tried       int   // targets without an early error
 	mustRespond bool  // an error or a redirect requires a response now
 
+	latest   *openSession     // the session that the connection has used last, or nil
 	activity *ledger.Activity // separate, because the ledger keeps it longer than the connection
 	member   bool             // the connection has fetched for the owner of a partition
 	empties  fetchcap.EmptyResponses
@@ -199,6 +200,7 @@ const cachedPartitionBytes = 350
 // full serves a full fetch. Its response lists all requested partitions, and it may open a session.
 func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
+	f.latest = nil
 	wantsSession := kind == fetchsession.Full
 	if wantsSession && !f.h.Meta.Guard.MayCache(len(list)*cachedPartitionBytes) {
 		kind = fetchsession.Sessionless // as when the cache is full
@@ -263,6 +265,9 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 		clear(targets)
 		f.targetBuf = targets
 	}
+	if wantsSession {
+		f.h.sessionUses.Add(1) // for Evictions: the session is open now, or was refused
+	}
 	return f.end(id), nil
 }
 
@@ -295,6 +300,7 @@ func (f *fetchOp) open(o *openSession) int32 {
 	if opened == nil {
 		return fetchsession.NoSession
 	}
+	f.latest = o
 	f.sessions.record(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
 	if evictedByTest {
 		f.sessions.removed(opened, whyEvictedByTest)
@@ -360,7 +366,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 		f.sessions.removed(s, "its client forgot the last partition")
 		return f.full(req, fetchsession.Sessionless)
 	}
-	f.session, f.box, f.watches = o, &o.inbox, true
+	f.session, f.latest, f.box, f.watches = o, o, &o.inbox, true
 	o.disconnected, o.used = f.r.Peer.Done(), f.h.sessionUses.Add(1)
 	a, err := f.incrementalResponse(req)
 	if o.closed && o.waiter == nil {

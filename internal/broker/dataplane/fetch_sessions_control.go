@@ -7,6 +7,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // This file lets a test inspect and evict the fetch sessions of all brokers.
@@ -43,14 +45,36 @@ func (h *Handler) FetchSessionStats() (sum fetchsession.Stats) {
 // EvictBrokerSessions evicts the sessions of one broker.
 func (h *Handler) EvictBrokerSessions(broker int32, why string) { h.cache(broker).evictAll(why) }
 
+// BreakSession makes an incremental fetch's session reject the request's repeats, as it would after an error.
+func (h *Handler) BreakSession(r *transport.Request, code wire.Code) {
+	req, sessions := r.Body.(*kmsg.FetchRequest), h.cache(r.NodeID)
+	sh := sessions.shardOf(req.SessionID)
+	if sh == nil {
+		return
+	}
+	var closed *fetchsession.Session
+	sh.withSession(req.SessionID, func(s *fetchsession.Session) {
+		closed = sh.cache.Reject(s, r.ClientID, req.SessionEpoch, fetchsession.Code(code))
+	})
+	sessions.removed(closed, "a fault rule has returned "+code.String())
+}
+
 // SessionHas reports whether a broker's fetch session contains a partition. An empty topic or a
-// negative partition matches any.
-func (h *Handler) SessionHas(broker, session int32, topic string, partition int32) (found bool) {
-	h.inspectSession(broker, session, func(s *fetchsession.Session) {
+// negative partition matches any. The client still fetches the partitions of an evicted session, so that
+// session counts for the connection that has used it last. Only that connection's request may call it.
+func (h *Handler) SessionHas(conn *transport.Session, broker, session int32, topic string, partition int32) (found bool) {
+	search := func(s *fetchsession.Session) {
 		found = slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
 			return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
 		})
-	})
+	}
+	if o := transport.Slot[fetchOp](conn).latest; o != nil && o.s.ID() == session {
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		search(o.s)
+		return found
+	}
+	h.inspectSession(broker, session, search)
 	return found
 }
 
@@ -89,14 +113,22 @@ func (h *Handler) inspectSession(broker, session int32, fn func(*fetchsession.Se
 	if sh == nil {
 		return
 	}
+	sh.withSession(session, func(s *fetchsession.Session) {
+		if s != nil {
+			fn(s)
+		}
+	})
+}
+
+// withSession calls fn with the shard and its session locked. s is nil if there is no such session.
+func (sh *sessionShard) withSession(id int32, fn func(s *fetchsession.Session)) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	s := sh.cache.Session(session)
-	if s == nil {
-		return
+	s := sh.cache.Session(id)
+	if s != nil {
+		o := s.Holder.(*openSession)
+		o.mu.Lock()
+		defer o.mu.Unlock()
 	}
-	o := s.Holder.(*openSession)
-	o.mu.Lock()
-	defer o.mu.Unlock()
 	fn(s)
 }

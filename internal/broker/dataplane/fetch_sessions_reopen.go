@@ -14,6 +14,14 @@ type Evictions struct {
 	pending []eviction
 	known   map[*openSession]bool // sessions that are older than the last eviction, or replace one
 	any     bool                  // there is, or was, something to wait for since the last Evict
+
+	checkedAt changes // when Unreplaced last read the sessions
+}
+
+// changes counts all that can end an eviction.
+type changes struct {
+	sessions, owners uint64
+	metadata         int64
 }
 
 type eviction struct {
@@ -21,6 +29,7 @@ type eviction struct {
 	// wanted lists the partitions that the client was still to read in the session, as far as its
 	// connection and its group show.
 	wanted []fetchsession.MemberInfo
+	reads  []read // one for each partition of the session
 }
 
 // Evict removes the sessions that match, and returns their number. They include those that a
@@ -41,8 +50,8 @@ func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 		if e.known[s.holder] {
 			continue
 		}
-		if wanted := h.wantedPartitions(s); h.evictNowOrOnOpen(s) {
-			e.pending = append(e.pending, eviction{s, wanted})
+		if v := (eviction{s, h.wantedPartitions(s), h.readsOf(s)}); h.evictNowOrOnOpen(s) {
+			e.pending = append(e.pending, v)
 			n++
 		}
 	}
@@ -54,7 +63,7 @@ func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	if slices.ContainsFunc(e.pending, func(v eviction) bool { return !unused(v) }) {
 		e.pending = slices.DeleteFunc(e.pending, unused)
 	}
-	e.any = len(e.pending) > 0
+	e.any, e.checkedAt = len(e.pending) > 0, changes{}
 	return n
 }
 
@@ -65,12 +74,18 @@ func (e *Evictions) Any() bool {
 	return e.any
 }
 
-// Unreplaced returns the evicted sessions that were in use and have not been replaced yet.
+// Unreplaced returns the evicted sessions that their clients still need and have not replaced. It runs on
+// the loop.
 func (e *Evictions) Unreplaced(h *Handler) (sessions []FetchSession) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	_, refused := h.openings()
-	e.dropReplaced(h, h.sessionsInOrder(), refused)
+	if now := (changes{h.sessionUses.Load(), h.Ledger.OwnerChanges(""), h.Meta.Load().Version}); now != e.checkedAt {
+		_, refused := h.openings()
+		open := h.sessionsInOrder()
+		e.dropReplaced(h, open, refused)
+		latest := latestUses(open)
+		e.pending, e.checkedAt = slices.DeleteFunc(e.pending, func(v eviction) bool { return !h.isNeeded(v, latest) }), now
+	}
 	for _, v := range e.pending {
 		sessions = append(sessions, v.FetchSession)
 	}

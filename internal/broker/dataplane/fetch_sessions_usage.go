@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
@@ -86,7 +87,49 @@ func latestUses(sessions []sessionUse) lastUses {
 // request was waiting in the session, those reads are another consumer's with the same client ID.
 func (l lastUses) supersede(v eviction) bool {
 	return !v.waiting && len(v.wanted) > 0 && !slices.ContainsFunc(v.wanted, func(m fetchsession.MemberInfo) bool {
-		s := l[clientPartition{v.ClientID, m.Topic, m.Partition.Partition}]
-		return s == nil || s.Broker == v.Broker || s.used < v.used
+		return !l.isReadElsewhere(v, m)
+	})
+}
+
+// isReadElsewhere reports whether the client's ID has fetched a partition from another broker since it
+// used an evicted session.
+func (l lastUses) isReadElsewhere(v eviction, m fetchsession.MemberInfo) bool {
+	s := l[clientPartition{v.ClientID, m.Topic, m.Partition.Partition}]
+	return s != nil && s.Broker != v.Broker && s.used > v.used
+}
+
+// read is the reason why a session had a partition.
+type read struct {
+	fetchsession.MemberInfo
+	partition  *metadata.Partition // nil if it was deleted
+	fromLeader bool
+	members    []ledger.Member // those for which the connection has fetched it
+}
+
+func (h *Handler) readsOf(s sessionUse) []read {
+	meta, reads := h.Meta.Load(), make([]read, len(s.Partitions))
+	for i, m := range s.Partitions {
+		reads[i].MemberInfo = m
+		if p := meta.Partition(m.Topic, m.Partition.Partition); p != nil {
+			reads[i] = read{m, p, p.State.Load().Leader == s.Broker, p.Deliveries.FetchedFor(s.conn.Done)}
+		}
+	}
+	return reads
+}
+
+// isNeeded reports whether the client of an evicted session still has a partition to read from that broker.
+// A client that has closed or has left its group counts as needing it, because the eviction may have
+// crashed it. It runs on the loop.
+func (h *Handler) isNeeded(v eviction, latest lastUses) bool {
+	meta := h.Meta.Load()
+	return slices.ContainsFunc(v.reads, func(r read) bool {
+		tp := ledger.TopicPartition{Topic: r.Topic, Partition: r.Partition.Partition}
+		if r.partition == nil || meta.Partition(tp.Topic, tp.Partition) != r.partition {
+			return false
+		}
+		// Without a new leader, the reads beside a waiting request are another consumer's with the same ID.
+		mayHaveMoved := !v.waiting || (r.fromLeader && r.partition.State.Load().Leader != v.Broker)
+		hasMoved := mayHaveMoved && latest.isReadElsewhere(v, r.MemberInfo)
+		return !hasMoved && !h.Ledger.HaveHandedOver(r.members, tp)
 	})
 }

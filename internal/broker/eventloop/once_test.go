@@ -19,7 +19,7 @@ func TestOnceRunsByDeadlineAndThenByCreation(t *testing.T) {
 	once("a", time.Second)
 	cancel()
 	cancel()
-	require.Equal(t, "a", s.NextTaskWithWork(start.Add(time.Hour)).name)
+	require.Equal(t, s.NextTask().At, s.NextWork(start.Add(time.Hour)))
 	s.RunTasks(start.Add(time.Minute))
 	require.Equal(t, "abcd", ran)
 	cancelLate()

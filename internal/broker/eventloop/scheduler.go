@@ -1,6 +1,7 @@
 package eventloop
 
 import (
+	"sort"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/timerheap"
@@ -20,7 +21,7 @@ type task struct {
 	every func() time.Duration
 	run   func(now time.Time)
 	// Idle reports whether every run up to until would find nothing to do, provided that nothing
-	// else changes. If it is nil, every run may find work.
+	// else changes. It is then also true for each earlier time. If it is nil, every run may find work.
 	Idle func(until time.Time) bool
 	// KeepsPhase reports whether the task stays on its schedule after a late run, such as the one
 	// that ends an idle period. Otherwise, or if it is nil, the next interval starts with that run.
@@ -45,31 +46,42 @@ func (s *scheduler) interval(t *task) time.Duration {
 	return max(t.every(), time.Millisecond)
 }
 
-// NextTaskWithWork returns the earliest task that may have work to do by until. It reschedules the
-// idle tasks to their last run before that task or until, whichever is earlier. So skipping several
-// days does not stop every few seconds for a task with nothing to do.
-func (s *scheduler) NextTaskWithWork(until time.Time) *task {
-	var next *task
-	var idle []*task
+// NextWork returns the time of the first run that may have work to do, or until if that is earlier. So
+// skipping several days does not stop every few seconds for a task with nothing to do.
+func (s *scheduler) NextWork(until time.Time) time.Time {
+	if once := s.orEarlierOnce(nil); once != nil && once.At.Before(until) {
+		until = once.At
+	}
 	for _, t := range s.tasks {
-		switch {
-		case t.At.Before(until) && t.Idle != nil && t.Idle(until):
-			if !t.keepsPhase() { // RunTasks finds its next run, wherever the skip stops
-				idle = append(idle, t)
-			}
-		case next == nil || t.At.Before(next.At):
-			next = t
+		if !t.At.Before(until) || (t.Idle != nil && t.Idle(until)) {
+			continue
+		}
+		every := s.interval(t)
+		runAt := func(n int) time.Time { return t.At.Add(time.Duration(n) * every) }
+		idleRuns := 0
+		if t.Idle != nil && t.Idle(t.At) {
+			idleRuns = sort.Search(int(until.Sub(t.At)/every)+1, func(n int) bool { return !t.Idle(runAt(n)) })
+		}
+		if at := runAt(idleRuns); at.Before(until) {
+			until = at
 		}
 	}
-	if next = s.orEarlierOnce(next); next != nil && next.At.Before(until) {
-		until = next.At
-	}
-	for _, t := range idle {
-		if every := s.interval(t); t.At.Before(until) {
-			t.At = t.At.Add(until.Sub(t.At) / every * every)
+	return until
+}
+
+// PassIdleRuns omits the runs before a time, which must be no later than NextWork. A task that is idle until
+// end and keeps no phase is left with its last such run, which is then late.
+func (s *scheduler) PassIdleRuns(to, end time.Time) {
+	for _, t := range s.tasks {
+		if !t.At.Before(to) || t.Idle == nil {
+			continue
+		}
+		every := s.interval(t)
+		t.At = t.At.Add(to.Sub(t.At) / every * every)
+		if t.At.Before(to) && (t.keepsPhase() || !t.Idle(end)) {
+			t.At = t.At.Add(every)
 		}
 	}
-	return next
 }
 
 // NextTask returns the task that is due first, or nil.

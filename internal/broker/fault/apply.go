@@ -38,10 +38,14 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 		delays: concurrent.Load(&in.delays.current).ctx,
 	}
 	w.fn = func(r *transport.Request) (protocol.Response, error) { return in.serve(r, w, fn) }
+	defer w.outcome.discard()
 	if err := w.applyEach(*list); err != nil {
 		return nil, err
 	}
 	if err := w.applyEach(w.rulesFromControls()); err != nil {
+		return nil, err
+	}
+	if err := w.pass(); err != nil {
 		return nil, err
 	}
 	result, err := w.handle()
@@ -86,7 +90,21 @@ func (w *ruleRun) applyEach(list []*Rule) error {
 	return nil
 }
 
-// admit reports whether a rule applies to the request, and counts it unless it has a Handle hook.
+// pass counts the outcomes of a request that has passed all rules. It returns an error instead if a
+// hook, a crash or a stop has cut the request off meanwhile.
+func (w *ruleRun) pass() error {
+	if len(w.outcome.claims) == 0 {
+		return nil
+	}
+	if err := cmp.Or(w.r.DropIfSevered(), w.r.DropIfStopping()); err != nil {
+		return err
+	}
+	w.outcome.count()
+	return nil
+}
+
+// admit reports whether a rule applies to the request. It counts a rule that decides no outcome, and
+// reserves any other unless it has a Handle hook.
 func (w *ruleRun) admit(rule *Rule) bool {
 	if rule.isOnlyForWokenFetches() && !w.outcome.hasWaited {
 		return false
@@ -105,8 +123,11 @@ func (w *ruleRun) admit(rule *Rule) bool {
 		return false
 	}
 	switch {
+	case c == nil && !rule.reserve():
+		return false
 	case c == nil:
-		return w.in.count(rule, w.call.Client)
+		w.in.count(rule, w.call.Client)
+		return true
 	case o.mustWait(c):
 		o.noteHidden(rule)
 		return false
@@ -119,6 +140,9 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 	r, a := w.r, &rule.Action
 	switch {
 	case a.Drop:
+		if err := w.pass(); err != nil {
+			return err
+		}
 		w.in.noteRule(rule, r, "connection closed before the request was handled")
 		return fmt.Errorf("%s: closed by the test before it was handled", rule.Name)
 	case failsAfterHandling(a, r.Key):
@@ -134,8 +158,11 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		if hidesEntries(rule, r) {
 			w.partial = slices.DeleteFunc(w.partial, w.outcome.hides)
 		}
-		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.ErrorResponse(r, *a.Fail), nil }, false, nil
+		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.fail(r, rule), nil }, false, nil
 	case a.Reply != nil:
+		if err := w.pass(); err != nil { // before the hook, which may wait for the test
+			return err
+		}
 		w.in.noteRule(rule, r, "response supplied by the test")
 		own := w.in.ErrorResponse(r, wire.UnknownServerError)
 		if resp := w.in.userReply(rule, w.call.named()); resp != nil {

@@ -17,7 +17,7 @@ func (r *Rule) spent() bool {
 }
 
 // isAtLimit requires r.mu.
-func (r *Rule) isAtLimit() bool { return r.Times > 0 && r.acted >= r.Times }
+func (r *Rule) isAtLimit() bool { return r.Times > 0 && r.acted+r.reserved >= r.Times }
 
 // isSkipping reports whether After would skip the next matching request.
 func (r *Rule) isSkipping() bool {
@@ -37,14 +37,24 @@ func (r *Rule) noteMatch() bool {
 	return r.matched > r.After
 }
 
-// count counts a request that a rule acts on. It returns false if the rule is no longer available.
-func (in *Injector) count(r *Rule, client string) bool {
+// reserve takes one of the rule's Times for a request. It returns false if the rule is no longer
+// available. The caller must then call count or free.
+func (r *Rule) reserve() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	// A Handle rule is counted after its function has run, which may have removed it.
+	// A Handle rule is reserved after its function has run, which may have removed it.
 	if r.isAtLimit() || (r.removed && r.Action.Handle == nil) {
 		return false
 	}
+	r.reserved++
+	return true
+}
+
+// count turns a reservation into a count, which never goes down.
+func (in *Injector) count(r *Rule, client string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.reserved--
 	r.acted++
 	in.Loop.Notify() // a test may wait for the count
 	causesRetries := r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply
@@ -52,14 +62,19 @@ func (in *Injector) count(r *Rule, client string) bool {
 		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; %s bounds it", endlessTries, in.Audience.Pick("Times(n)", "times=N")),
 			"rule", r.Name, location(r), "client", client)
 	}
-	return true
 }
 
-// uncount reverses count, when a later rule has replaced the rule's outcome.
-func (r *Rule) uncount() {
+// free ends a reservation without a count. wasDiscarded is false if another rule has replaced the outcome.
+func (in *Injector) free(r *Rule, wasDiscarded bool) {
+	in.rules.mu.Lock()
+	defer in.rules.mu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.acted--
+	r.reserved--
+	r.lostRequest = r.lostRequest || wasDiscarded
+	if r.removed { // the reservation has kept RemoveRule from reporting it
+		in.keepIfUnused(r)
+	}
 }
 
 // noteRejection records that a Fail rule has kept a request from taking effect, although another rule has
@@ -71,7 +86,9 @@ func (r *Rule) noteRejection() {
 }
 
 // isUnused reports whether the rule must fail its test. It requires r.mu.
-func (r *Rule) isUnused() bool { return !r.Internal && !r.Optional && r.acted == 0 && !r.hasRejected }
+func (r *Rule) isUnused() bool {
+	return !r.Internal && !r.Optional && r.acted+r.reserved == 0 && !r.hasRejected
+}
 
 // retryCounter detects a client that a rule keeps failing forever.
 type retryCounter struct {

@@ -25,8 +25,8 @@ func (in *Injector) runHook(rule *Rule, call *Call, kind string, fn func()) bool
 	return in.runCallback(rule, call, kind, func() func() { fn(); return nil })
 }
 
-// runCallback is eventloop.Runner.RunCallback for a rule's function. No control waits for the request
-// meanwhile, because the function may block, or be the caller of that control.
+// runCallback is eventloop.Runner.RunCallback for a rule's function. It tells the controls that the request
+// waits for a function, which may block or be the caller of a control.
 func (in *Injector) runCallback(rule *Rule, call *Call, kind string, fn func() (take func())) bool {
 	reason := transport.ForCallback
 	if call.Response != nil {

@@ -28,18 +28,21 @@ type Deps struct {
 // MemberTracker follows the clients of groups. coordinator.Groups documents its methods.
 type MemberTracker interface {
 	Blocked(*transport.Request)
-	Resumed(triedToReconnect func(client string, broker int32) bool)
+	Resumed(triedToReconnect func(client, member string, broker int32) bool)
 }
 
 // SessionIndex finds the partitions of a fetch session, which an incremental Fetch does not list.
 type SessionIndex interface {
-	SessionHas(broker, session int32, topic string, partition int32) bool
+	SessionHas(conn *transport.Session, broker, session int32, topic string, partition int32) bool
+	// BreakSession makes the session reject the request's repeats as it would after this error.
+	BreakSession(*transport.Request, wire.Code)
 	SessionPartitions(broker int32, req *kmsg.FetchRequest) (kept []protocol.Resource, isValid bool)
 }
 
 // ShareSessionIndex is SessionIndex for share sessions.
 type ShareSessionIndex interface {
 	SessionHas(broker int32, req *kmsg.ShareFetchRequest, topic string, partition int32) bool
+	BreakSession(*transport.Request, wire.Code)
 	SessionPartitions(broker int32, req *kmsg.ShareFetchRequest) (kept []protocol.Resource, isValid bool)
 }
 
@@ -89,15 +92,15 @@ func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protoc
 func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayApply(in, r) }
 
 // Paused reports whether a client's requests of one API are blocked at a broker. For a supervised
-// process, pass its FullName.
-func (in *Injector) Paused(client string, broker int32, key wire.Key) bool {
-	return in.pauses.at(client, broker, key) != nil
+// process, pass its FullName. member is the member ID in those requests, or "".
+func (in *Injector) Paused(client, member string, broker int32, key wire.Key) bool {
+	return in.pauses.first(client, member, broker, key) != nil
 }
 
 // PauseOf returns a function that waits out the request's pause, or nil if it has none.
 func (in *Injector) PauseOf(r *transport.Request) (wait func() error) {
-	if g := in.pauses.find(r); g != nil {
-		return func() error { return g.wait(r, transport.DropRequest) }
+	if p := in.pauses.find(r); p != nil {
+		return func() error { return p.gate.wait(r, transport.DropRequest) }
 	}
 	return nil
 }

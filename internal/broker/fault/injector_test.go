@@ -34,7 +34,7 @@ func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 func TestGroupOnlyPauseLetsFetchesThrough(t *testing.T) {
 	in := New(Deps{})
 	in.pauses.add(&pause{client: "a", groupOnly: true, gate: in.NewGate("pause")})
-	require.True(t, in.Paused("a", 1, wire.Heartbeat))
-	require.False(t, in.Paused("a", 1, wire.Fetch))
-	require.False(t, in.Paused("b", 1, wire.Heartbeat))
+	require.True(t, in.Paused("a", "", 1, wire.Heartbeat))
+	require.False(t, in.Paused("a", "", 1, wire.Fetch))
+	require.False(t, in.Paused("b", "", 1, wire.Heartbeat))
 }

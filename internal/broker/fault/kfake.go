@@ -44,6 +44,7 @@ func (w *ruleRun) applyToWokenFetch() error {
 	if err := w.applyEach(slices.DeleteFunc(added, w.failsOnlyAcknowledgements)); err != nil {
 		return err
 	}
+	w.outcome.count()
 	if w.swallowed || !w.serving {
 		return errEndedByRule
 	}

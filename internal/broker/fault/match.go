@@ -21,7 +21,7 @@ func (in *Injector) MatchesRequest(req kmsg.Request, call *Call, rule *Rule) boo
 		return false
 	})
 	if f, ok := req.(*kmsg.FetchRequest); ok && !found && f.SessionEpoch > 0 {
-		return in.Data.SessionHas(call.Broker, f.SessionID, rule.Topic, rule.Partition)
+		return in.Data.SessionHas(call.Session, call.Broker, f.SessionID, rule.Topic, rule.Partition)
 	}
 	if f, ok := req.(*kmsg.ShareFetchRequest); ok && !found && f.ShareSessionEpoch > 0 {
 		return in.Shares.SessionHas(call.Broker, f, rule.Topic, rule.Partition)

@@ -12,7 +12,8 @@ import (
 
 // Several rules can claim the outcome of one request, but the client cannot always receive all of
 // them. It gets errors for different partitions in one response, but no error on a closed
-// connection. This file decides which claims take effect, and counts only those.
+// connection. This file decides which claims take effect. Such a claim reserves its rule, and is counted
+// once the request has passed all rules. Until then, a later rule can hide it or discard the request.
 
 // An effect is what a claim does to the entries that it covers.
 type effect int
@@ -38,7 +39,8 @@ type claim struct {
 	rule   *Rule
 	effect effect
 
-	takesEffect bool // the other claims let the client receive it, so its rule has counted it
+	takesEffect bool // the other claims let the client receive it
+	isCounted   bool // otherwise a claim that takes effect has reserved its rule
 
 	covered   []int        // indexes of outcome.entries
 	coveredIn kmsg.Request // the request that covered is valid for
@@ -138,38 +140,62 @@ func (o *outcome) failsNothingNew(c *claim) bool {
 	return !slices.ContainsFunc(o.coveredBy(c), func(i int) bool { return !isFailed[i] })
 }
 
-// add adds a claim, and corrects the counts of all rules. It returns false if concurrent requests have
-// used up the claim's rule.
+// add adds a claim, and corrects the reservations of all rules. It returns false if concurrent requests
+// have used up the claim's rule.
 func (o *outcome) add(added *claim) bool {
 	claims := append(o.claims, added)
 	takesEffect := o.resolve(claims)
 	added.takesEffect = takesEffect[len(o.claims)]
-	if added.takesEffect && !o.in.count(added.rule, o.r.ClientID) {
+	if added.takesEffect && !added.rule.reserve() {
 		return false
 	}
 	o.claims, o.r.ResponseLost = claims, false
-	isReplyFaulty := false
+	var freed []*Rule
 	for i, c := range claims {
 		switch {
+		case c.isCounted: // a rule that was added during a fetch's wait can still hide it
+			c.takesEffect = takesEffect[i]
 		case c.takesEffect && !takesEffect[i]:
-			c.rule.uncount()
-			c.takesEffect = false
+			c.takesEffect, freed = false, append(freed, c.rule)
 		case !c.takesEffect && takesEffect[i]:
-			c.takesEffect = o.in.count(c.rule, o.r.ClientID)
+			c.takesEffect = c.rule.reserve()
 		}
-		isReplyFaulty = isReplyFaulty || (c.takesEffect && c.effect.needsHandling())
 		o.r.ResponseLost = o.r.ResponseLost || (c.takesEffect && c.effect == losesReply)
 	}
 	for _, c := range claims {
-		if c.takesEffect {
-			continue
+		if !c.takesEffect {
+			o.noteHidden(c.rule)
 		}
-		o.noteHidden(c.rule)
-		if isReplyFaulty && c.effect <= failsAboveEntries && o.r.Key != wire.Fetch {
+	}
+	for _, rule := range freed { // after noteHidden, because this may report the rule
+		o.in.free(rule, false)
+	}
+	return true
+}
+
+// count counts the claims that take effect. The request has passed all rules, or one has ended it.
+func (o *outcome) count() {
+	isReplyFaulty := slices.ContainsFunc(o.claims, func(c *claim) bool { return c.takesEffect && c.effect.needsHandling() })
+	for _, c := range o.claims {
+		switch {
+		case c.isCounted:
+		case c.takesEffect:
+			c.isCounted = true
+			o.in.count(c.rule, o.r.ClientID)
+		case isReplyFaulty && c.effect <= failsAboveEntries && o.r.Key != wire.Fetch:
 			c.rule.noteRejection()
 		}
 	}
-	return true
+}
+
+// discard frees the rules that the request has reserved.
+func (o *outcome) discard() {
+	for _, c := range o.claims {
+		if c.takesEffect && !c.isCounted {
+			c.takesEffect = false
+			o.in.free(c.rule, true)
+		}
+	}
 }
 
 // noteHidden records which rule has kept another from acting, for the report of an unused rule.

@@ -1,12 +1,15 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -27,12 +30,31 @@ type pause struct {
 	isolation bool       // it applies at one broker only
 	broker    int32      // for an isolation
 	groupOnly bool
+	member    string // if not "", it applies only to the requests that have this member ID
 	gate      *Gate
 	lastConn  uint64 // the highest ID of a connection when it began
 }
 
-func (p *pause) stops(client string, broker int32, key wire.Key) bool {
-	return (p.client == "" || p.client == client) && (!p.isolation || p.broker == broker) && (!p.groupOnly || wire.IsGroupKey(key))
+func (p *pause) stops(client, member string, broker int32, key wire.Key) bool {
+	isOfSender := (p.client == "" || p.client == client) && (p.member == "" || p.member == member)
+	return isOfSender && (!p.isolation || p.broker == broker) && (!p.groupOnly || wire.IsGroupKey(key))
+}
+
+// event returns the event of the pause's beginning or end.
+func (p *pause) event(kind model.EventKind, at time.Time, cause string) model.Event {
+	e := model.Event{At: at, Kind: kind, ClientID: p.client, Cause: cause}
+	if p.member != "" {
+		e.Group, e.Member = p.asked.group, p.member
+	}
+	return e
+}
+
+// scopedName returns a name that has the prefix of the pause's scope, if there is one.
+func (p *pause) scopedName() string {
+	if p.member != "" {
+		return p.asked.group
+	}
+	return p.client
 }
 
 // pauses holds the paused and isolated clients.
@@ -42,27 +64,24 @@ type pauses struct {
 	list  []*pause
 }
 
-// find returns the gate at which a request must wait, or nil.
-func (ps *pauses) find(r *transport.Request) *Gate {
-	return ps.at(r.Session.FullName(r.ClientID), r.NodeID, r.Key)
-}
-
-func (ps *pauses) at(client string, broker int32, key wire.Key) *Gate {
-	if p := ps.first(client, broker, key); p != nil {
-		return p.gate
+// find returns the oldest pause that stops a request, or nil.
+func (ps *pauses) find(r *transport.Request) *pause {
+	if ps.count.Load() == 0 {
+		return nil
 	}
-	return nil
+	return ps.first(r.Session.FullName(r.ClientID), wire.SenderOf(r.Body), r.NodeID, r.Key)
 }
 
-// first returns the oldest pause that stops a client's requests of one API at a broker, or nil.
-func (ps *pauses) first(client string, broker int32, key wire.Key) *pause {
+// first returns the oldest pause that stops a client's requests of one API at a broker, or nil. member
+// is the member ID in those requests, or "".
+func (ps *pauses) first(client, member string, broker int32, key wire.Key) *pause {
 	if ps.count.Load() == 0 {
 		return nil
 	}
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	for _, p := range ps.list {
-		if p.stops(client, broker, key) {
+		if p.stops(client, member, broker, key) {
 			return p
 		}
 	}
@@ -74,7 +93,7 @@ func (ps *pauses) names(scope string) (all []string) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	for _, p := range ps.list {
-		if journal.Visible(scope, p.client) {
+		if journal.Visible(scope, p.scopedName()) {
 			all = append(all, "the "+p.gate.Name)
 		}
 	}
@@ -83,7 +102,7 @@ func (ps *pauses) names(scope string) (all []string) {
 
 // duplicates reports whether two pauses apply to the same client at the same brokers.
 func (p *pause) duplicates(o *pause) bool {
-	return o.client == p.client && o.isolation == p.isolation && o.broker == p.broker
+	return o.client == p.client && o.member == p.member && o.isolation == p.isolation && o.broker == p.broker
 }
 
 // add adds pauses. If one duplicates an existing pause, it adds none and returns the existing one.
@@ -115,15 +134,30 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 	return removed
 }
 
-// Pause blocks the requests of a client, as if its process hung. With groupOnly, only its group
-// requests wait. client is the full name of the member's client, shown is its client ID, and
-// called is the test's name for it.
-func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) error {
+// Target is what the pause of a member blocks.
+type Target struct {
+	Client string // the full name of the member's client
+	Shown  string // its client ID
+	Group  string
+	Called string // the test's name for the member
+	// GroupOnly limits the pause to group requests. Member, if set, limits it to those with this member ID.
+	GroupOnly bool
+	Member    string
+}
+
+// Pause blocks the requests of a client, as if its process hung.
+func (in *Injector) Pause(t Target) error {
 	if !eventloop.InCallback() { // a callback's own request may hold a lock that others wait for
 		// Clients finish what needs no time, so that a pause in a bubble begins between requests.
 		bubble.Settle()
 	}
-	return in.stopClients(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))})
+	name := "pause of " + display.Name(t.Client)
+	if t.Member != "" {
+		name += " (" + display.ShortID(t.Member, t.Shown) + ")"
+	}
+	return in.stopClients(&pause{
+		client: t.Client, shown: t.Shown, asked: memberName{t.Group, t.Called}, groupOnly: t.GroupOnly, member: t.Member, gate: in.NewGate(name),
+	})
 }
 
 // stopClients begins all of the pauses or none. They differ only in their clients.
@@ -136,7 +170,7 @@ func (in *Injector) stopClients(added ...*pause) error {
 	}
 	ok := in.Loop.Do(func() {
 		for _, p := range added {
-			in.Journal.Record(journal.EventPaused, p.client, p.gate.Name)
+			in.Journal.Add(p.event(journal.EventPaused, in.Clock.Now(), p.gate.Name))
 		}
 	})
 	if !ok {
@@ -150,6 +184,8 @@ func (p *pause) duplicateError(group string) error {
 	switch {
 	case p.isolation:
 		return fmt.Errorf("broker %d is isolated from %s already", p.broker, isolatedText(p.client))
+	case p.member != "":
+		return fmt.Errorf("member %q is already paused", display.Bounded(p.member))
 	case p.asked.group != group:
 		return fmt.Errorf("client %q is already paused, as a member of group %q: a pause stops all clients of a client.id, whatever their group",
 			p.client, display.Bounded(p.asked.group))
@@ -164,11 +200,19 @@ func isolatedText(client string) string {
 	return "client " + client
 }
 
-// Resume ends a client's pause. It also ends the pauses that the test started under the same member
-// name, because the member may have a different client by now.
-func (in *Injector) Resume(client, group, called string) error {
-	asked := memberName{group, called}
-	if !in.endPauses(journal.ScopeOf(client), func(p *pause) bool { return !p.isolation && (p.client == client || p.asked == asked) }) {
+// Resume ends the pauses that block a member. If t.Member is "", the name may be that of a former
+// member, or a client ID that several have. It also ends the pauses that the test started under the same member name, because the member
+// may have a different client by now.
+func (in *Injector) Resume(t Target) error {
+	client, group := t.Client, t.Group
+	isTarget := func(p *pause) bool {
+		isOfClient := p.client == client
+		if p.member != "" {
+			isOfClient = p.member == cmp.Or(t.Member, t.Called) || (t.Member == "" && p.asked.group == group && p.client == t.Called)
+		}
+		return !p.isolation && (isOfClient || p.asked == memberName{group, t.Called})
+	}
+	if !in.endPauses(cmp.Or(journal.ScopeOf(client), journal.ScopeOf(group)), isTarget) {
 		now := "nobody is"
 		if all := in.Disturbances(journal.ScopeOf(group)); len(all) > 0 {
 			now = strings.Join(all, "; ")
@@ -200,12 +244,12 @@ func (in *Injector) LiftPauses() { in.endPauses("", func(*pause) bool { return t
 // endPauses ends a scope's pauses that match, and reports whether there were any.
 func (in *Injector) endPauses(scope string, match func(*pause) bool) bool {
 	removed := in.pauses.remove(match)
-	if slices.ContainsFunc(removed, func(p *pause) bool { return p.client == "" }) {
+	if slices.ContainsFunc(removed, func(p *pause) bool { return p.scopedName() == "" }) {
 		scope = "" // an isolation of all clients has reached every scope
 	}
 	in.Loop.Do(func() {
 		for _, p := range removed {
-			in.Journal.Record(journal.EventResumed, p.client, "end of the "+p.gate.Name)
+			in.Journal.Add(p.event(journal.EventResumed, in.Clock.Now(), "end of the "+p.gate.Name))
 		}
 		in.noteReconnects(removed)
 		in.Scripts.Resumed(scope)
@@ -224,8 +268,8 @@ func (in *Injector) endPauses(scope string, match func(*pause) bool) bool {
 func (in *Injector) noteReconnects(ended []*pause) {
 	redialed := slices.DeleteFunc(slices.Clone(ended), func(p *pause) bool { return !p.gate.wasReachedAfter(p.lastConn) })
 	if len(redialed) > 0 {
-		in.Groups.Resumed(func(client string, broker int32) bool {
-			return slices.ContainsFunc(redialed, func(p *pause) bool { return p.stops(client, broker, wire.Heartbeat) })
+		in.Groups.Resumed(func(client, member string, broker int32) bool {
+			return slices.ContainsFunc(redialed, func(p *pause) bool { return p.stops(client, member, broker, wire.Heartbeat) })
 		})
 	}
 }
@@ -274,11 +318,11 @@ func (in *Injector) Heal(scope string, broker int32) error {
 // awaitResume waits while the request's client is paused.
 func (in *Injector) awaitResume(r *transport.Request) error {
 	for {
-		g := in.pauses.find(r)
-		if g == nil {
+		p := in.pauses.find(r)
+		if p == nil {
 			return nil
 		}
-		if err := g.wait(r, transport.DropRequest); err != nil {
+		if err := p.gate.wait(r, transport.DropRequest); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -12,10 +13,19 @@ func (in *Injector) PausedClients(scope string) (clients []string) {
 	in.pauses.mu.Lock()
 	defer in.pauses.mu.Unlock()
 	for _, p := range in.pauses.list {
-		if !p.isolation && strings.HasPrefix(p.client, scope) {
+		if !p.isolation && strings.HasPrefix(p.scopedName(), scope) {
 			clients = append(clients, p.shown)
 		}
 	}
 	sorted.Sort(clients)
-	return clients
+	return slices.Compact(clients)
+}
+
+// IsMemberPaused reports whether a pause blocks a member. shown is its client ID.
+func (in *Injector) IsMemberPaused(scope, shown, member string) bool {
+	in.pauses.mu.Lock()
+	defer in.pauses.mu.Unlock()
+	return slices.ContainsFunc(in.pauses.list, func(p *pause) bool {
+		return !p.isolation && strings.HasPrefix(p.scopedName(), scope) && p.shown == shown && (p.member == "" || p.member == member)
+	})
 }

@@ -39,7 +39,7 @@ func (in *Injector) keepSaramaUnlocked(r *transport.Request) (protocol.Response,
 	// The stall also covers the later requests on the connection that the pause itself lets pass.
 	stall := transport.Slot[stalledConn](r.Session)
 	if stall.gate == nil || concurrent.Closed(stall.gate.open) {
-		p := in.pauses.first(r.Session.FullName(r.ClientID), r.NodeID, r.Key)
+		p := in.pauses.find(r)
 		if p == nil || p.isolation { // the point of an isolation is the client's timeout
 			return nil, nil
 		}

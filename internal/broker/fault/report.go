@@ -57,8 +57,13 @@ func (in *Injector) WhyIdle(r *Rule) string {
 
 func (in *Injector) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
-	if r.hiddenBy != "" {
+	switch {
+	case r.reserved > 0:
+		return text + ": a request that it has selected waits at a later rule, and counts only when it has passed that rule"
+	case r.hiddenBy != "":
 		return text + ": the client got the outcome of " + r.hiddenBy + " instead"
+	case r.lostRequest:
+		return text + ": a request that it had selected was discarded before it was handled"
 	}
 	if r.matched > r.After && r.Action.Handle == nil {
 		return text + ": the fetches that it selected had no partition that it could fail"
@@ -92,6 +97,10 @@ func (in *Injector) whyIdle(r *Rule) string {
 	}
 	if count == 0 {
 		return fmt.Sprintf("%s: no client sent %s", text, r.Key)
+	}
+	if r.failsSession() && !r.Forced {
+		return fmt.Sprintf("%s: Kafka returns this error only to a request that continues a session, and the rule has selected none; "+
+			"librdkafka, sarama and kafka-go use no fetch sessions; %s sends it anyway", text, in.Audience.Pick("Forced()", `"forced"`))
 	}
 	of := ""
 	if r.Group != "" {

@@ -60,8 +60,10 @@ type Rule struct {
 	mu          sync.Mutex
 	matched     int // matching requests, including those that After skipped
 	acted       int
+	reserved    int // requests that have yet to pass the later rules
 	removed     bool
 	hasRejected bool   // see noteRejection
+	lostRequest bool   // a request was discarded while the rule was reserved for it
 	hiddenBy    string // the name of the rule that last decided a request in its place
 
 	live    atomic.Bool // added and not yet removed
@@ -140,12 +142,8 @@ func (in *Injector) RemoveRule(r *Rule) {
 	defer in.rules.mu.Unlock()
 	r.mu.Lock()
 	wasLive := r.live.Swap(false)
-	if wasLive && r.isUnused() {
-		idle := &in.rules.idle
-		if r.Scope != nil {
-			idle = &r.Scope.idle
-		}
-		*idle = append(*idle, in.describeUnused(r))
+	if wasLive {
+		in.keepIfUnused(r)
 	}
 	r.removed = true
 	r.mu.Unlock()
@@ -161,6 +159,18 @@ func (in *Injector) RemoveRule(r *Rule) {
 	} else {
 		concurrent.Store(&in.rules.list, &next)
 	}
+}
+
+// keepIfUnused records a removed rule that never acted. It requires in.rules.mu and r.mu.
+func (in *Injector) keepIfUnused(r *Rule) {
+	if !r.isUnused() {
+		return
+	}
+	idle := &in.rules.idle
+	if r.Scope != nil {
+		idle = &r.Scope.idle
+	}
+	*idle = append(*idle, in.describeUnused(r))
 }
 
 func (rs *rules) all() []*Rule {
@@ -192,6 +202,9 @@ func (r *Rule) selects(in *Injector, call *Call, left kmsg.Request) bool {
 		return false
 	}
 	if wire.NoAcks(call.Request) && r.Action.Rewrite != nil {
+		return false
+	}
+	if r.failsSession() && !r.Forced && !continuesSession(call.Request) {
 		return false
 	}
 	return !r.spent() && (r.Scope == nil || in.inScope(r.Scope, call))

@@ -80,7 +80,7 @@ func (in *Injector) inScope(s *Scope, call *Call) bool {
 	meta, found := in.Meta.Load(), in.anyName(client, call.Request, owns)
 	if f, ok := call.Request.(*kmsg.FetchRequest); ok && !found && f.SessionEpoch > 0 {
 		return slices.ContainsFunc(meta.TopicNames(), func(topic string) bool {
-			return owns(topic) && in.Data.SessionHas(call.Broker, f.SessionID, topic, -1)
+			return owns(topic) && in.Data.SessionHas(call.Session, call.Broker, f.SessionID, topic, -1)
 		})
 	}
 	return found

@@ -71,4 +71,5 @@ func (f *waitingFetch) Ended() {
 			f.late.after = append(f.late.after, rule)
 		}
 	}
+	f.late.outcome.count()
 }

@@ -39,6 +39,7 @@ type RequestLog struct {
 	mu      sync.Mutex
 	recent  []logEntry // the last maxLogged requests; a ring buffer once it is full
 	next    int
+	changes int              // grows by 1 for a new entry, and by more than maxLogged for any other change
 	who     *requester       // that of the previous entry, which the next one usually shares
 	dropped map[countKey]int // counts of the entries that recent has overwritten
 }
@@ -106,6 +107,7 @@ func (l *RequestLog) Last() string {
 
 // put adds an entry. The caller holds l.mu.
 func (l *RequestLog) put(e logEntry) {
+	l.changes++
 	if l.recent == nil {
 		l.recent = make([]logEntry, 0, 8)
 	}
@@ -149,6 +151,7 @@ func (l *RequestLog) absorb(ended *RequestLog) {
 	defer ended.mu.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.changes += maxLogged + 1
 	if l.takeOver(ended) {
 		return
 	}
@@ -211,15 +214,53 @@ func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 				recent = append(recent, e)
 			}
 		}
-		for k, n := range l.dropped {
-			if q.matches(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker, scope: k.scope}) {
-				count += n
-			}
-		}
+		count += l.countDropped(q)
 		l.mu.Unlock()
 	}
 	sorted.Stable(recent, func(a, b RequestEntry) int { return a.At.Compare(b.At) })
 	return count + len(recent), recent
+}
+
+// countDropped requires l.mu.
+func (l *RequestLog) countDropped(q RequestQuery) (count int) {
+	for k, n := range l.dropped {
+		if q.matches(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker, scope: k.scope}) {
+			count += n
+		}
+	}
+	return count
+}
+
+// RequestCounter returns a function that counts the requests that a query selects. Each call reads only
+// the requests since the previous one.
+func (j *Journal) RequestCounter(q RequestQuery) func() int {
+	type counted struct{ changes, count int }
+	known, q := map[*RequestLog]counted{}, q.asLogged()
+	countIn := func(l *RequestLog) int {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		c := known[l]
+		added := l.changes - c.changes
+		if added > len(l.recent) {
+			added, c.count = len(l.recent), l.countDropped(q)
+		}
+		for i := len(l.recent) - added; i < len(l.recent); i++ {
+			if e := l.recent[(l.next+i)%len(l.recent)].entry(); q.matches(&e) {
+				c.count++
+			}
+		}
+		known[l] = counted{l.changes, c.count}
+		return c.count
+	}
+	return func() int {
+		j.logs.Lock()
+		defer j.logs.Unlock()
+		count := countIn(&j.ended)
+		for l := range j.live {
+			count += countIn(l)
+		}
+		return count
+	}
 }
 
 // ClientsOf names some of the clients that sent the requests, for messages.

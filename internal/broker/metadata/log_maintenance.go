@@ -23,8 +23,19 @@ const memoryCheckInterval = 15 * time.Second
 func (st *Store) scheduleLogs() {
 	d := st.ClusterConfig()
 	st.started = st.Clock.Now()
-	st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention).Idle = st.noLog(mayLoseSegments)
-	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers).Idle = st.noLog(hasProducers)
+	retention := st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention)
+	retention.KeepsPhase = func() bool { return st.anyLog(mayLoseSegments) }
+	retention.Idle = func(until time.Time) bool {
+		if st.retention != nil { // the gate must also see the checks that remove nothing
+			return !st.anyLog(mayLoseSegments)
+		}
+		return !st.anyLog(func(l *partitionlog.Log) bool { return l.RetentionIsDue(until.UnixMilli()) })
+	}
+	producers := st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers)
+	producers.KeepsPhase = func() bool { return st.anyLog(hasProducers) }
+	producers.Idle = func(until time.Time) bool {
+		return !st.anyLog(func(l *partitionlog.Log) bool { return l.HasExpiredProducer(until.UnixMilli()) })
+	}
 	st.Tasks.Schedule("log cleaner", d.logTaskDelay, st.Interval("log.cleaner.backoff.ms"), st.cleanLogs).Idle = func(until time.Time) bool {
 		return len(st.cleanable(until)) == 0 // a log that is due stays due, so one check is enough
 	}
@@ -36,19 +47,16 @@ func (st *Store) scheduleLogs() {
 	}
 }
 
-// noLog returns a task's Idle function, which reports whether has is false for every log.
-func (st *Store) noLog(has func(*partitionlog.Log) bool) func(time.Time) bool {
-	return func(time.Time) bool {
-		found := false
-		st.EachPartition(func(p *Partition) {
-			if !found {
-				p.mu.Lock()
-				defer p.mu.Unlock()
-				found = has(p.log)
-			}
-		})
-		return !found
-	}
+// anyLog reports whether has is true for a log.
+func (st *Store) anyLog(has func(*partitionlog.Log) bool) (found bool) {
+	st.EachPartition(func(p *Partition) {
+		if !found {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			found = has(p.log)
+		}
+	})
+	return found
 }
 
 // mayLoseSegments reports whether retention can ever remove a segment of the log as it is now.

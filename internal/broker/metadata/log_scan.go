@@ -140,15 +140,23 @@ func decodedSize(r *partitionlog.Record) int {
 	return recordMemory + maxEncodedSize(r) + len(r.Headers)*recordMemory/4
 }
 
-// EndOfRecords returns the offset after the last record that is not a transaction marker, or from
-// if that is larger.
-func (st *Store) EndOfRecords(name string, index int32, from int64) int64 {
-	p := st.Load().Partition(name, index)
-	if p == nil {
-		return from
-	}
+// Extent returns the log start offset, the last stable offset, and the high watermark or the offset after the
+// last record that is not a transaction marker, whichever is larger. See Truncations for the last result.
+func (p *Partition) Extent() (start, stable, end int64, truncations []int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.replicas != nil {
+		truncations = p.replicas.truncations
+	}
+	// Below min.insync.replicas the log grows past the high watermark.
+	if end = p.log.HighWatermark(); end < p.log.End() {
+		end = p.endOfRecords(end)
+	}
+	return p.log.LogStart(), p.log.LastStable(), end, truncations
+}
+
+// endOfRecords requires p.mu.
+func (p *Partition) endOfRecords(from int64) int64 {
 	end := from
 	for b := range p.log.Batches(from) {
 		if !b.Control() && b.RecordCount() > 0 {

@@ -52,6 +52,8 @@ type Partition struct {
 	// boundedSize. It belongs to the control loop.
 	compacted int64
 
+	changes atomic.Uint64 // the calls of changed
+
 	Deleted  atomic.Bool // set with mu held
 	Fetched  atomic.Bool // a consumer has sent a Fetch for it
 	Produced atomic.Bool // it has stored a batch of a client; for failure messages

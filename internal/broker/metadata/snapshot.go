@@ -26,6 +26,7 @@ type Snapshot struct {
 	lastCreated int64    // version of the last change that created a topic
 	deleted     []string // topics that the last change deleted
 	created     []string // topics that the last change created
+	changed     []string // those, and the ones that it has grown or configured
 }
 
 // Topic is immutable, except for the state of its partitions. Adding partitions or changing configs
@@ -134,13 +135,19 @@ func (m *Snapshot) AliveIDs() []int32 {
 func (m *Snapshot) next() *Snapshot {
 	n := *m
 	n.byName, n.byID, n.similar = m.byName.clone(), m.byID.clone(), m.similar.clone()
-	n.deleted, n.created = nil, nil
+	n.deleted, n.created, n.changed = nil, nil, nil
 	n.Version++
 	return &n
 }
 
 // CreatedOrDeleted returns the names of the topics that the last change created or deleted.
 func (m *Snapshot) CreatedOrDeleted() []string { return slices.Concat(m.deleted, m.created) }
+
+// ChangedSince returns the topics that were created, deleted, grown or configured after a version. It knows
+// only those of the last change, and none if the brokers have racks, which a reassignment changes too.
+func (m *Snapshot) ChangedSince(version int64) (names []string, known bool) {
+	return slices.Clip(m.changed), version == m.Version-1 && !m.hasRacks()
+}
 
 // Put adds or replaces a topic.
 func (m *Snapshot) Put(t *Topic) {
@@ -151,6 +158,7 @@ func (m *Snapshot) Put(t *Topic) {
 		t.Partitions[i].Created = m.Version
 	}
 	m.byID.set(string(t.ID[:]), t)
+	m.changed = append(m.changed, t.Name)
 	if replaced := m.byName.set(t.Name, t); replaced {
 		return
 	}
@@ -166,7 +174,7 @@ func (m *Snapshot) remove(t *Topic) {
 	m.byID.delete(string(t.ID[:]))
 	m.similar.delete(collisionPrefix(t.Name) + t.Name)
 	m.names = new(sortedNames)
-	m.deleted = append(m.deleted, t.Name)
+	m.deleted, m.changed = append(m.deleted, t.Name), append(m.changed, t.Name)
 }
 
 // collisionPrefix is equal for names that differ only in '.' and '_'. Several such topics can

@@ -112,7 +112,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 		m = m.next()
 	} else {
 		m.Version++
-		m.created = nil
+		m.created, m.changed = nil, nil
 	}
 	edit(m)
 	st.saveTopics(m)

@@ -19,8 +19,8 @@ import (
 
 // This file has the topic operations that a test calls directly, without a client.
 
-// findTopic returns a topic, or an error that lists the existing topics.
-func (st *Store) findTopic(name string) (*Topic, error) {
+// FindTopic returns a topic, or an error that lists the existing topics.
+func (st *Store) FindTopic(name string) (*Topic, error) {
 	m := st.Load()
 	if t := m.Topic(name); t != nil {
 		return t, nil
@@ -38,7 +38,7 @@ type noTopicError struct {
 func (e *noTopicError) Error() string { return e.snapshot.NoTopicText(journal.ScopeOf(e.name), e.name) }
 
 func (st *Store) findPartition(name string, index int32) (*Partition, error) {
-	t, err := st.findTopic(name)
+	t, err := st.FindTopic(name)
 	if err != nil {
 		return nil, err
 	}
@@ -69,21 +69,11 @@ func (st *Store) CheckPartition(topicName string, index int32) error {
 
 // Partitions returns the number of partitions of a topic.
 func (st *Store) Partitions(name string) (int32, error) {
-	t, err := st.findTopic(name)
+	t, err := st.FindTopic(name)
 	if err != nil {
 		return 0, err
 	}
 	return int32(len(t.Partitions)), nil
-}
-
-// TopicID returns a topic's ID and its number of partitions. The ID is unique, even among earlier
-// and later topics of the same name.
-func (st *Store) TopicID(name string) (id [16]byte, partitions int32, err error) {
-	t, err := st.findTopic(name)
-	if err != nil {
-		return id, 0, err
-	}
-	return t.ID, int32(len(t.Partitions)), nil
 }
 
 // TailStart returns the offset from which a partition's batches have at most this size together.
@@ -221,7 +211,7 @@ func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
 // records.
 func (st *Store) EmptyTopic(name string) error {
 	return st.onTopics(func(*Snapshot) error {
-		t, err := st.findTopic(name)
+		t, err := st.FindTopic(name)
 		if err != nil {
 			return err
 		}
@@ -250,7 +240,7 @@ func (st *Store) EmptyTopic(name string) error {
 // CompactTopic runs the log cleaner on all partitions of a topic, even if they are not due. It
 // first rolls the active segment, so that all records produced so far are included.
 func (st *Store) CompactTopic(name string) error {
-	t, err := st.findTopic(name)
+	t, err := st.FindTopic(name)
 	if err != nil {
 		return err
 	}
@@ -276,7 +266,7 @@ func (st *Store) CompactTopic(name string) error {
 // ApplyTopicRetention applies a topic's retention now, as the brokers do every
 // log.retention.check.interval.ms. It returns the number of deleted segments.
 func (st *Store) ApplyTopicRetention(name string) (segments int, err error) {
-	t, err := st.findTopic(name)
+	t, err := st.FindTopic(name)
 	if err != nil {
 		return 0, err
 	}
@@ -296,7 +286,7 @@ func (st *Store) GrowTopic(name string, n int) error {
 		return fmt.Errorf("%d partitions to add: must be from 1 to %d", n, maxPartitionsAtOnce)
 	}
 	return st.onTopics(func(m *Snapshot) error {
-		t, err := st.findTopic(name)
+		t, err := st.FindTopic(name)
 		if err != nil {
 			return err
 		}
@@ -328,7 +318,7 @@ func (st *Store) onTopics(change func(m *Snapshot) error) (err error) {
 // DeleteTopicNow deletes a topic.
 func (st *Store) DeleteTopicNow(name string) error {
 	return st.onTopics(func(*Snapshot) error {
-		t, err := st.findTopic(name)
+		t, err := st.FindTopic(name)
 		if err != nil {
 			return err
 		}
@@ -340,7 +330,7 @@ func (st *Store) DeleteTopicNow(name string) error {
 // SetTopicConfig sets a topic config by its Kafka name. A nil value removes the topic's override.
 func (st *Store) SetTopicConfig(name, key string, value *string) error {
 	return st.onTopics(func(m *Snapshot) error {
-		if _, err := st.findTopic(name); err != nil {
+		if _, err := st.FindTopic(name); err != nil {
 			return err
 		}
 		if err := st.Configs.Catalog().CheckTopicSettingName(key); err != nil {

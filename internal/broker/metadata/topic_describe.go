@@ -15,7 +15,7 @@ type PartitionInfo struct {
 
 // DescribeTopic returns a topic and a snapshot of each of its partitions.
 func (st *Store) DescribeTopic(name string) (*Topic, []PartitionInfo, error) {
-	t, err := st.findTopic(name)
+	t, err := st.FindTopic(name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +53,7 @@ type TopicConfig struct {
 func (st *Store) DescribeTopicConfigs(name string) (configs []TopicConfig, err error) {
 	describe := func() {
 		var t *Topic
-		if t, err = st.findTopic(name); err != nil {
+		if t, err = st.FindTopic(name); err != nil {
 			return
 		}
 		defaults := map[string]string{}

@@ -46,6 +46,16 @@ func (p *Partition) Unwatch(t Watcher) {
 	t.Slot().place = 0
 }
 
+// Revision returns a number that changes with each change of a topic's logs. It is 0 if there is no such topic.
+func (st *Store) Revision(topic string) (n uint64) {
+	if t := st.Load().Topic(topic); t != nil {
+		for _, p := range t.Partitions {
+			n += uint64(p.Created)<<32 + p.changes.Load() + 1
+		}
+	}
+	return n
+}
+
 // changed reports a change to the data directory, the watchers and the loop. It notifies each
 // watcher once; a watcher must call Watch again for the next change. The caller holds p.mu.
 func (p *Partition) changed() {
@@ -53,6 +63,7 @@ func (p *Partition) changed() {
 		p.files.Changed()
 	}
 	p.noteExtent()
+	p.changes.Add(1)
 	for i, t := range p.watchers {
 		p.watchers[i] = nil
 		t.Slot().place = 0

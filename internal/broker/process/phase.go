@@ -81,7 +81,7 @@ func (reg *Registry) blockedProcesses() func(*transport.Owner) bool {
 			}
 		}
 		return slices.ContainsFunc(conns[owner], func(c *transport.Conn) bool {
-			return c.Blocked.Load() != 0 || reg.Faults.Paused(owner.FullName, c.NodeID(), wire.EndTxn)
+			return c.Blocked.Load() != 0 || reg.Faults.Paused(owner.FullName, "", c.NodeID(), wire.EndTxn)
 		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
@@ -37,8 +38,9 @@ func (l *Link) Replaced() {
 }
 
 func (l *Link) makeWay() {
-	l.Drain()                                          // a request in progress may still create a member
-	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
+	l.Drain() // a request in progress may still create a member
+	// Usually there is no pause.
+	_ = l.reg.Faults.Resume(fault.Target{Client: l.owner.FullName, Called: "-"})
 	l.reg.release(l.owner.FullName, func(string) bool { return true })
 	l.reg.skipTimeouts(l.owns)
 }

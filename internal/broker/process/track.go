@@ -12,8 +12,8 @@ import (
 // and records what the others create. Produce and Fetch pass without a lock, except for a connection's
 // first Fetch.
 func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protocol.Response, error) {
-	if r.Session.Severed() {
-		return nil, transport.NoResponse("the connection was cut before the request was handled")
+	if err := r.DropIfSevered(); err != nil {
+		return nil, err
 	}
 	noteWork(r)
 	noteLeave(r)

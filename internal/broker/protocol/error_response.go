@@ -183,7 +183,11 @@ func ErrorWithText(body kmsg.Request, code wire.Code, text string) Response {
 }
 
 // fetchError has the code at the top level, with the session ID. It lists partitions only below v13.
+// An error of the session has neither the ID nor partitions.
 func fetchError(req *kmsg.FetchRequest, code wire.Code) Response {
+	if aboutFetchSession(code) && req.GetVersion() >= 7 {
+		return &wire.FetchResponse{ErrorCode: code}
+	}
 	resp := &wire.FetchResponse{ErrorCode: code, SessionID: req.SessionID}
 	if req.GetVersion() >= 13 {
 		return resp

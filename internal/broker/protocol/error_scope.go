@@ -15,15 +15,21 @@ func AboutLeader(code wire.Code) bool {
 	return false
 }
 
+// AboutSession reports whether an error describes the state of a fetch session or a share session.
+func AboutSession(code wire.Code) bool {
+	return aboutFetchSession(code) || code == wire.ShareSessionNotFound || code == wire.InvalidShareSessionEpoch
+}
+
+func aboutFetchSession(code wire.Code) bool {
+	return code == wire.FetchSessionIDNotFound || code == wire.InvalidFetchSessionEpoch || code == wire.FetchSessionTopicIDError
+}
+
 // FailsRequest reports whether Kafka returns an error only for a whole request, never for a part of
 // it. Such an error is at the top level of the response or, in old versions, in every entry.
 func FailsRequest(req kmsg.Request, code wire.Code) bool {
 	switch req := req.(type) {
 	case *kmsg.FetchRequest:
-		switch code {
-		case wire.FetchSessionIDNotFound, wire.InvalidFetchSessionEpoch, wire.FetchSessionTopicIDError, wire.UnknownServerError:
-			return true
-		}
+		return aboutFetchSession(code) || code == wire.UnknownServerError
 	case *kmsg.ShareFetchRequest, *kmsg.ShareAcknowledgeRequest, *kmsg.AlterShareGroupOffsetsRequest, *kmsg.DeleteShareGroupOffsetsRequest:
 		return !aboutSharePartition(code)
 	case *kmsg.ElectLeadersRequest, *kmsg.AlterPartitionAssignmentsRequest:

@@ -141,6 +141,9 @@ func (s *Member) assign() []kmsg.SyncGroupRequestGroupAssignment {
 	for _, name := range names {
 		s.counts[name] = int(g.Topics[name].Partitions)
 	}
+	if s.phase != phaseLeft {
+		s.driver.setTopics(s, sorted.Keys(s.counts))
+	}
 	a := assignorNamed(s.protocol)
 	if a == nil {
 		s.driver.Runner.ReportUser("a scripted leader can't assign by "+s.protocol, nil)

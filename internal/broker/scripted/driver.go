@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -34,12 +36,12 @@ type Deps struct {
 // Faults is the part of fault injection that scripted members consult on the loop.
 type Faults interface {
 	MayApply(*transport.Request) bool
-	Paused(client string, broker int32, key wire.Key) bool
+	Paused(client, member string, broker int32, key wire.Key) bool
 }
 
 // NewDriver returns a driver without members. Call Attach before adding one.
 func NewDriver(d Deps) *Driver {
-	return &Driver{Deps: d, byGroup: map[string][]*Member{}, queues: map[string]*requestQueue{}}
+	return &Driver{Deps: d, byGroup: map[string][]*Member{}, queues: map[string]*requestQueue{}, readers: map[string]map[string]int{}}
 }
 
 // Attach sets the faults, and the handler for requests that cannot run on the loop.
@@ -88,9 +90,10 @@ type Driver struct {
 	added   int
 	byGroup map[string][]*Member // the members that have not left, in the order of Add
 	ready   []*Member
-	waiting []*Member                // the members that wait for their retryAt
-	queues  map[string]*requestQueue // by scope
-	topics  *metadata.Snapshot       // at the latest TopicsChanged
+	waiting []*Member                 // the members that wait for their retryAt
+	queues  map[string]*requestQueue  // by scope
+	readers map[string]map[string]int // the number of members that watch a topic, by topic and group
+	topics  *metadata.Snapshot        // at the latest TopicsChanged
 }
 
 // Stopped describes the group's scripted members that have stopped, and why.
@@ -142,10 +145,16 @@ func (dr *Driver) track(s *Member) {
 	switch left := s.phase == phaseLeft; {
 	case !left && !listed:
 		dr.byGroup[s.group] = slices.Insert(list, i, s)
-	case left && listed && len(list) == 1:
-		delete(dr.byGroup, s.group)
+		if s.spec.Regex != "" {
+			dr.setTopics(s, []string{anyTopic})
+		} else {
+			dr.setTopics(s, s.spec.Topics)
+		}
 	case left && listed:
-		dr.byGroup[s.group] = slices.Delete(list, i, i+1)
+		dr.setTopics(s, nil)
+		if dr.byGroup[s.group] = slices.Delete(list, i, i+1); len(list) == 1 {
+			delete(dr.byGroup, s.group)
+		}
 	}
 }
 
@@ -191,12 +200,13 @@ func (dr *Driver) notify(s *Member) {
 	dr.wake(s)
 }
 
-// TopicsChanged notifies the members of a new metadata snapshot. It omits those of a scope if only the
-// topics of other scopes have changed, because their rules would count the heartbeats.
+// TopicsChanged notifies the members of a new metadata snapshot. If only some topics have changed, it omits
+// the groups that cannot read them. It also omits those of a scope if only the topics of other scopes have
+// changed, because their rules would count the heartbeats.
 func (dr *Driver) TopicsChanged() {
 	before, now := dr.topics, dr.Meta.Load()
 	dr.topics = now
-	for _, group := range sorted.Keys(dr.byGroup) {
+	for _, group := range dr.concernedGroups(before, now) {
 		if scope := journal.ScopeOf(group); scope != "" && now.LooksSameTo(scope, before) {
 			continue
 		}
@@ -208,6 +218,45 @@ func (dr *Driver) TopicsChanged() {
 			}
 		}
 	}
+}
+
+// concernedGroups returns the sorted groups that a change of the metadata may concern.
+func (dr *Driver) concernedGroups(before, now *metadata.Snapshot) []string {
+	changed, isKnown := now.ChangedSince(before.Version)
+	if !isKnown || len(changed) == 0 || slices.Contains(changed, protocol.OffsetsTopic) || !slices.Equal(before.Brokers, now.Brokers) {
+		return sorted.Keys(dr.byGroup)
+	}
+	var ids []string
+	for _, topic := range append(changed, anyTopic) {
+		ids = slices.AppendSeq(ids, maps.Keys(dr.readers[topic]))
+	}
+	sorted.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// anyTopic stands for the topics of a member that may depend on any of them.
+const anyTopic = ""
+
+// countReader adds n to the number of a group's members that watch some topics.
+func (dr *Driver) countReader(s *Member, topics []string, n int) {
+	for _, topic := range topics {
+		if dr.readers[topic] == nil {
+			dr.readers[topic] = map[string]int{}
+		}
+		if dr.readers[topic][s.group] += n; dr.readers[topic][s.group] == 0 {
+			delete(dr.readers[topic], s.group)
+		}
+		if len(dr.readers[topic]) == 0 {
+			delete(dr.readers, topic)
+		}
+	}
+}
+
+// setTopics records the topics whose changes a member must notice. A classic leader has those of all members.
+func (dr *Driver) setTopics(s *Member, topics []string) {
+	dr.countReader(s, s.watched, -1)
+	dr.countReader(s, topics, 1)
+	s.watched = topics
 }
 
 // Resumed wakes the members that a scope may have paused, because a pause has ended.

@@ -54,6 +54,8 @@ type Member struct {
 	spec   Spec
 	client members.Client
 
+	watched []string // see Driver.setTopics
+
 	phase    phase
 	id       string // member ID
 	epoch    int32  // generation or member epoch
@@ -98,7 +100,7 @@ func (s *Member) Link() members.Link {
 func (s *Member) Abandoned() bool { return false }
 
 func (s *Member) paused(key wire.Key) bool {
-	return s.driver.faults.Paused(s.spec.Client, s.node(), key)
+	return s.driver.faults.Paused(s.spec.Client, s.id, s.node(), key)
 }
 
 // node returns the ID of the group's coordinator, or -1.

@@ -244,6 +244,29 @@ func (s *session) update(req *kmsg.ShareFetchRequest) wire.Code {
 	return wire.None
 }
 
+// BreakSession makes the session of a ShareFetch or a ShareAcknowledge reject the request's repeats, as it
+// would after an error.
+func (m *Manager) BreakSession(r *transport.Request, code wire.Code) {
+	var key sessionKey
+	var epoch int32
+	switch req := r.Body.(type) {
+	case *kmsg.ShareFetchRequest:
+		key, _ = keyOf(r.NodeID, req.GroupID, req.MemberID)
+		epoch = req.ShareSessionEpoch
+	case *kmsg.ShareAcknowledgeRequest:
+		key, _ = keyOf(r.NodeID, req.GroupID, req.MemberID)
+		epoch = req.ShareSessionEpoch
+	}
+	s, _ := m.resume(key, epoch) // the session now expects the next epoch
+	if s == nil {
+		return
+	}
+	defer s.mu.Unlock()
+	if code == wire.ShareSessionNotFound {
+		s.close("a fault rule has returned " + code.String())
+	}
+}
+
 // SessionHas reports whether the session of a request has a partition. An empty topic or a negative
 // partition matches any.
 func (m *Manager) SessionHas(broker int32, req *kmsg.ShareFetchRequest, topic string, partition int32) bool {

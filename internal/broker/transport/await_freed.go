@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -22,21 +23,25 @@ type freedConn struct {
 	conn  *Conn
 	rests uint64
 	write writeWatch
+	// byCallback means that a user's function has called the control, which must not wait for that function.
+	byCallback bool
 }
 
 func (f freedConn) isDone() bool {
-	isFreed, rests := f.conn.isFreed()
+	isFreed, rests := f.conn.isFreed(f.byCallback)
 	return !isFreed || (rests != f.rests && f.conn.IsOpen())
 }
 
 // isFreed also returns a number that changes when the connection stops being freed.
-func (c *Conn) isFreed() (isFreed bool, rests uint64) {
+func (c *Conn) isFreed(byCallback bool) (isFreed bool, rests uint64) {
 	s := &c.state
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case s.isGone || s.reason.IsCallback():
+	case s.isGone:
 		return false, s.rests
+	case s.reason.IsCallback():
+		return s.passesCallback() && !s.isClosed && !byCallback, s.rests
 	case s.isClosed:
 		return true, s.rests
 	case !s.isFreed && !s.isReleased():
@@ -100,11 +105,12 @@ func (ns *Servers) freedConns() (all []freedConn) {
 	if !ns.MayHaveFreed() {
 		return nil
 	}
+	byCallback := eventloop.InCallback()
 	// A removed broker is no longer listed, but Remove has waited for its responses.
 	for _, n := range ns.All() {
 		for _, c := range n.watchedConns() {
-			if isFreed, rests := c.isFreed(); isFreed {
-				all = append(all, freedConn{conn: c, rests: rests})
+			if isFreed, rests := c.isFreed(byCallback); isFreed {
+				all = append(all, freedConn{conn: c, rests: rests, byCallback: byCallback})
 			}
 		}
 	}

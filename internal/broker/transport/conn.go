@@ -228,7 +228,7 @@ func (c *Conn) loop(frame []byte, err error) error {
 		err := c.server.set.hooks.Serve(c, frame)
 		if err == errUnknownApiVersions {
 			c.input.end(true)
-			err = c.write(c.server.set.apiVersionsUnsupported())
+			err = c.write(nil, c.server.set.apiVersionsUnsupported())
 		}
 		if err != nil {
 			return err

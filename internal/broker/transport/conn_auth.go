@@ -116,7 +116,7 @@ func (c *Conn) WriteRaw(payload []byte) error {
 	c.beginResponse()
 	frame := append(binary.BigEndian.AppendUint32(nil, uint32(len(payload))), payload...)
 	if c.sendQueue != nil || c.server.link.slow() {
-		return c.enqueue(noTurn, frame)
+		return c.enqueue(delayedResponse{b: frame, turn: noTurn, awaited: 1})
 	}
 	_, err := c.out.Write(frame)
 	return err

@@ -22,13 +22,13 @@ var bufferPool = sync.Pool{New: func() any { b := make([]byte, 0, 4<<10); return
 // in memory.
 const maxPooledBytes = 64 << 10
 
-// write sends a response.
-func (c *Conn) write(a protocol.Response) error {
+// write sends the response to a request. r is nil if the request could not be decoded.
+func (c *Conn) write(r *Request, a protocol.Response) error {
 	if !c.beginResponse() {
 		return eventloop.ErrClosed
 	}
 	if c.sendQueue != nil || c.server.link.slow() {
-		return c.send(a)
+		return c.send(r, a)
 	}
 	switch a := a.(type) {
 	case nil:
@@ -104,10 +104,10 @@ func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
 	}
 	c.mute = r.Throttle
 	c.input.end(resp != nil)
-	err = c.write(resp)
+	err = c.write(r, resp)
 	if _, failed := err.(encodeError); failed { // as in Kafka, only this request fails
 		c.server.set.Log.Warn("request failed with UNKNOWN_SERVER_ERROR", "api", r.Key.String(), "client", r.ClientID, "reason", err.Error())
-		err = c.write(protocol.ErrorResponse(r.Body, wire.UnknownServerError))
+		err = c.write(r, protocol.ErrorResponse(r.Body, wire.UnknownServerError))
 	}
 	return err
 }

@@ -108,14 +108,35 @@ type sendQueue struct {
 const maxQueuedBytes = 16 << 20
 
 type delayedResponse struct {
-	b    []byte
-	at   time.Time
-	turn turn
+	b       []byte
+	at      time.Time
+	turn    turn
+	awaited int // 1 unless it is routine
 }
+
+// isRoutine reports whether an idle client keeps asking for a response. On a slow link, one of these can
+// always be on its way.
+func isRoutine(r *Request, a protocol.Response) bool {
+	switch a := a.(type) {
+	case *wire.FetchResponse:
+		return a.ErrorCode == wire.None && a.RecordBytes() == 0
+	case *wire.ShareFetchResponse:
+		return a.Head.ErrorCode == 0 && a.RecordBytes() == 0 && !protocol.Acknowledges(r.Body)
+	case *kmsg.OffsetCommitResponse: // Java commits the same offsets at each interval
+		last, this := Slot[lastCommit](r.Session), lastCommit(r.Body.AppendTo(nil))
+		isRepeat := *last == this
+		*last = this
+		return isRepeat
+	}
+	return r.Key == wire.Heartbeat || protocol.IsGroupHeartbeat(r.Key)
+}
+
+// lastCommit is the body of a connection's latest OffsetCommit request on a slow link.
+type lastCommit string
 
 // send queues a response for delayed delivery. To keep their order, all later responses of the
 // connection are queued too, even if the link is fast again.
-func (c *Conn) send(a protocol.Response) error {
+func (c *Conn) send(r *Request, a protocol.Response) error {
 	var b []byte
 	switch a := a.(type) {
 	case nil:
@@ -132,11 +153,15 @@ func (c *Conn) send(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: unexpected response type %T", a))
 	}
-	return c.enqueue(c.currentTurn(), b)
+	d := delayedResponse{b: b, turn: c.currentTurn(), awaited: 1}
+	if r != nil && isRoutine(r, a) {
+		d.awaited = 0
+	}
+	return c.enqueue(d)
 }
 
 // enqueue adds an encoded frame to the send queue.
-func (c *Conn) enqueue(t turn, b []byte) error {
+func (c *Conn) enqueue(d delayedResponse) error {
 	if c.sendQueue == nil {
 		u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
 		out := c.out // the goroutine can outlive releaseBuffers
@@ -146,8 +171,8 @@ func (c *Conn) enqueue(t turn, b []byte) error {
 		c.sendQueue = u
 	}
 	u := c.sendQueue
-	c.changeState(func(s *connState) { s.delayed++ })
-	for !u.put(delayedResponse{b: b, at: time.Now().Add(c.Latency()), turn: t}) {
+	c.changeState(func(s *connState) { s.delayed, s.awaited = s.delayed+1, s.awaited+d.awaited })
+	for d.at = time.Now().Add(c.Latency()); !u.put(d); d.at = time.Now().Add(c.Latency()) {
 		c.Waits(ForClient, nil)
 		select {
 		case <-u.room:
@@ -211,8 +236,8 @@ func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 				return
 			}
 			u.written(d)
-			c.changeState(func(s *connState) { s.delayed-- })
-			if c.isStopping.Load() {
+			c.changeState(func(s *connState) { s.delayed, s.awaited = s.delayed-1, s.awaited-d.awaited })
+			if d.awaited > 0 || c.isStopping.Load() {
 				c.server.set.Loop.Notify()
 			}
 		}

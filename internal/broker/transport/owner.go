@@ -75,6 +75,14 @@ func Sever(p Peer, why string) {
 	}
 }
 
+// DropIfSevered returns an error if the request must no longer take effect.
+func (r *Request) DropIfSevered() error {
+	if r.Session.Severed() {
+		return NoResponse("the connection was cut before the request was handled")
+	}
+	return nil
+}
+
 // Severed reports whether the session's requests must no longer take effect.
 func (s *Session) Severed() bool { return s.severed.Load() || s.Owner != nil && s.Owner.CutOff.Load() }
 

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -53,6 +54,7 @@ type connState struct {
 	reason  Reason
 	until   <-chan struct{} // if not nil, closing it ends the wait
 	delayed int             // responses in the send queue
+	awaited int             // those of them that are not routine
 
 	isFreed  bool
 	wasHeld  bool // until has freed it
@@ -98,6 +100,9 @@ func (s *connState) waitsFor() Reason {
 
 func (s *connState) isReleased() bool { return s.until != nil && concurrent.Closed(s.until) }
 
+// passesCallback reports whether a request that was held runs a later rule's function before it is handled.
+func (s *connState) passesCallback() bool { return s.wasHeld && s.reason == ForCallback }
+
 func (s *connState) endFreed() {
 	s.isFreed, s.wasHeld, s.backlogEnd = false, false, 0
 	s.rests++
@@ -106,7 +111,7 @@ func (s *connState) endFreed() {
 func (s *connState) beginWait(reason Reason, until <-chan struct{}) {
 	s.reason, s.until = reason, until
 	switch {
-	case s.isReleased():
+	case s.isReleased(), s.passesCallback():
 	case reason.IsCallback(): // it normally returns at once, so later controls still wait for the request
 		s.rests++
 	default:
@@ -208,6 +213,20 @@ func (ns *Servers) InFlight() (busy []string) {
 	for _, cn := range ns.Connections() {
 		if phase, reason := cn.activity(); phase != idle && reason != ForRecords && reason != ForLockstep {
 			busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.Requests.Last(), cn.ClientID(), cn.NodeID()))
+		}
+	}
+	return append(busy, ns.Undelivered("")...)
+}
+
+// Undelivered describes the connections of a scope on which a slow link delays a response. It omits
+// routine responses, which an idle cluster has too.
+func (ns *Servers) Undelivered(scope string) (busy []string) {
+	for _, cn := range ns.Connections() {
+		cn.state.mu.Lock()
+		awaited := cn.state.awaited
+		cn.state.mu.Unlock()
+		if awaited > 0 && cn.IsOpen() && strings.HasPrefix(cn.Scope(), scope) {
+			busy = append(busy, fmt.Sprintf("a response of broker %d to client %q is on its way", cn.NodeID(), cn.ClientID()))
 		}
 	}
 	return busy

@@ -36,13 +36,14 @@ func (c *Checker) Balanced(id string, named []string) (ok bool, saw string) {
 		return false, saw
 	}
 	if invalid := cmp.Or(g.invalidLimit(g.assignable), g.unreadTopic("the call", named, g.assignable)); invalid != "" {
+		c.UnmetUntilChange(id)
 		return false, "nothing to check: " + invalid
 	}
 	covered := g.only
 	if covered != nil {
 		covered = slices.Compact(sorted.Copy(slices.Concat(covered, named)))
 	}
-	if pending := append(g.returningProcesses(), g.unowned(covered)...); len(pending) > 0 {
+	if pending := g.unreadyPartitions(covered); len(pending) > 0 {
 		return false, strings.Join(pending, "; ") + ": " + g.summary()
 	}
 	why := ""
@@ -51,6 +52,9 @@ func (c *Checker) Balanced(id string, named []string) (ok bool, saw string) {
 	}
 	for _, topic := range named {
 		why = cmp.Or(why, g.imbalance(ledger.Topics{topic}))
+	}
+	if why != "" {
+		c.UnmetUntilChange(id)
 	}
 	return why == "", why
 }

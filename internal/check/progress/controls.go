@@ -12,18 +12,34 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Lasting makes the result of a check of a group fail while a call of the test has yet to act on the
-// group's clients. The checks of this package include it.
+// Lasting makes the result of a check of a group fail while a restart or another call of the test has
+// yet to act on the group's clients. The checks of this package include it.
 func (c *Checker) Lasting(id string, ok bool, saw string) (bool, string) {
 	if !ok || c.broker == nil {
 		return ok, saw
 	}
 	if g, exists := c.group(id); exists {
-		if pending := g.pendingControls(); len(pending) > 0 {
+		if pending := g.reasons(g.pendingChanges); len(pending) > 0 {
 			return false, "that state, but it is about to change:" + textfmt.Lines(textfmt.Few(pending, "members"))
 		}
 	}
 	return true, saw
+}
+
+// pendingChanges describes the restarts and the test's other calls that have yet to act on the group's clients.
+func (g group) pendingChanges() []string {
+	return slices.Compact(append(g.pendingRestarts(), g.pendingControls()...))
+}
+
+// pendingRestarts describes the members of an earlier incarnation that its instance has yet to replace.
+func (g group) pendingRestarts() []string {
+	if g.broker == nil {
+		return nil
+	}
+	if replaced := g.replacedMembers(); len(replaced) > 0 {
+		return replaced
+	}
+	return g.restartingMembers() // an instance has rejoined the group with its first member
 }
 
 // pendingControls describes the test's calls that have yet to act on the group's clients.

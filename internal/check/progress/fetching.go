@@ -27,26 +27,37 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 		return false, saw
 	}
 	if invalid := g.invalidLimit(g.assignable); invalid != "" {
+		c.UnmetUntilChange(id)
 		return false, "nothing to check: " + invalid
 	}
-	idle := append(g.returningProcesses(), g.unowned(g.only)...)
+	idle := g.unreadyPartitions(g.only)
 	var hints []string
+	var unfetched []owner
 	at := ledger.Instant{}
 	for _, m := range g.Members {
 		owned := maps.Clone(m.Owned)
 		maps.DeleteFunc(owned, func(topic string, _ []int32) bool { return !g.only.Covers(topic) })
 		// A static member keeps its partitions when its process is gone.
-		isReachable := c.broker.Groups.Status(id, m.ID).Heartbeats() && g.clients.Presence(m) == members.Present
-		if !groupstate.SamePartitions(owned, nil) && !isReachable {
+		isUnreachable := func() bool {
+			return !c.broker.Groups.Status(id, m.ID).Heartbeats() || g.clients.Presence(m) != members.Present
+		}
+		if !groupstate.SamePartitions(owned, nil) && isUnreachable() {
+			c.unmetAtRevision(id, isUnreachable)
 			idle = append(idle, g.label(m)+" is unreachable: its client is disconnected or paused")
 			continue
 		}
 		for topic, partitions := range owned {
-			var missing []int32
+			var missing, unknown []int32
 			for _, p := range partitions {
-				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, g.began, at)
+				tp := ledger.TopicPartition{Topic: topic, Partition: p}
+				ok, hint := g.fetches(m, tp, g.began, at)
 				if !ok {
-					missing = append(missing, p)
+					unfetched = append(unfetched, owner{&m, tp})
+					if g.Explains() && g.ledger.IsUnattributed(m.ID, tp) {
+						unknown = append(unknown, p)
+					} else {
+						missing = append(missing, p)
+					}
 				}
 				if hint != "" {
 					hints = append(hints, hint)
@@ -55,7 +66,16 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 			if len(missing) > 0 {
 				idle = append(idle, fmt.Sprintf("%s is not fetching %s %s", g.label(m), topic, textfmt.Ranges(missing)))
 			}
+			if len(unknown) > 0 {
+				idle = append(idle, fmt.Sprintf("it is unknown whether %s fetches %s %s", g.label(m), topic, textfmt.Ranges(unknown)))
+			}
 		}
+	}
+	if len(unfetched) > 0 {
+		g.unmetUntilFetched(unfetched)
+	}
+	if !c.Explains() {
+		return len(idle) == 0, ""
 	}
 	sorted.Sort(idle)
 	sorted.Sort(hints)
@@ -63,7 +83,35 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 		return true, ""
 	}
 	hints = append(textfmt.Few(slices.Compact(hints), "partitions"), g.onlyHint(func(string) bool { return true }, limitAdvice)...)
-	return false, strings.Join(idle, "; ") + textfmt.Lines(hints)
+	return false, strings.Join(textfmt.Few(idle, "reasons"), "; ") + textfmt.Lines(hints)
+}
+
+// owner is a member and one of its partitions.
+type owner struct {
+	member *groups.MemberState
+	tp     ledger.TopicPartition
+}
+
+// unmetUntilFetched records that the condition fails until each of the members has fetched its partition.
+func (g group) unmetUntilFetched(rest []owner) {
+	g.unmetAtRevision(g.ID, func() bool {
+		for ; len(rest) > 0; rest = rest[1:] {
+			if ok, _ := g.fetches(*rest[0].member, rest[0].tp, g.began, nil); !ok {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// unreadyPartitions describes the processes that are about to take partitions, and the partitions of some
+// topics that have no owner.
+func (g group) unreadyPartitions(topics ledger.Topics) []string {
+	returning, unowned := g.reasons(g.returningProcesses), g.unowned(topics)
+	if len(unowned) > 0 {
+		g.UnmetUntilChange(g.ID)
+	}
+	return append(returning, unowned...)
 }
 
 // assignable reports whether a topic exists and a member subscribes to it or owns part of it.

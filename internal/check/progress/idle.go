@@ -12,33 +12,36 @@ import (
 )
 
 // Busy describes the scope's groups that are not caught up, and its processes that have work in
-// progress. The descriptions are complete only if explain is set. It needs the embedded broker.
-func (c *Checker) Busy(explain bool) (busy []string) {
+// progress. It needs the embedded broker.
+func (c *Checker) Busy() (busy []string) {
 	var caughtUp []Lag
 	for _, id := range c.groupIDs() {
 		if g, ok := c.group(id); ok {
 			g.forWait = true
-			reasons, lag := g.busy(explain)
+			reasons, lag := g.busy()
 			for _, reason := range reasons {
 				busy = append(busy, "group "+display.Name(id)+" "+reason)
 			}
 			if len(reasons) > 0 && !c.inScope(id) {
+				if holds := c.obstacle; holds != nil {
+					c.unmetWhile(func() bool { return c.broker.Processes.GroupsOf(c.scope)[id] && holds() })
+				}
 				busy = append(busy, "that group is outside this scope: if other tests use it too, give this scope's process a group ID from Name")
 			}
 			if len(reasons) == 0 && lag.Partitions != nil {
 				caughtUp = append(caughtUp, lag)
 			}
 		}
-		if len(busy) > 0 && !explain {
+		if len(busy) > 0 && !c.Explains() {
 			return busy
 		}
 	}
 	for _, lag := range caughtUp { // a later group may have written to an earlier one
-		if lag.addNewRecords(limit(0, explain)); lag.Total > 0 {
+		if lag.addNewRecords(c.limit(0)); lag.Total > 0 {
 			busy = append(busy, "group "+display.Name(lag.g.ID)+" has "+lag.String())
 		}
 	}
-	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.unfinishedJoins(c.inScope), c.busyProcesses())
+	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.unfinishedJoins(c.inScope), c.reasons(c.busyProcesses))
 }
 
 // groupIDs returns the groups of the scope. They include a group without its prefix that one of its
@@ -53,14 +56,18 @@ func (c *Checker) groupIDs() []string {
 }
 
 // busy describes why a group is not caught up. It also returns the lag, if it has measured that.
-func (g group) busy(explain bool) (reasons []string, lag Lag) {
+func (g group) busy() (reasons []string, lag Lag) {
 	if len(g.PendingMembers) > 0 {
 		reasons = append(reasons, g.awaitsJoin())
 	}
 	if len(g.Members) == 0 { // its lag counts only if a client can be expected to work it off
 		if who, ok := g.absentClient(); ok {
 			topics, _ := g.topics()
-			if lag = g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
+			if lag = g.lagIn(topics, g.limit(0)); lag.Total > 0 {
+				g.unmetWhileLagExceeds(0, lag, func() bool {
+					_, mayRejoin := g.absentClient()
+					return mayRejoin
+				})
 				reasons = append(reasons, fmt.Sprintf("has %s, and %s may rejoin it", lag, who))
 			}
 		}
@@ -69,10 +76,11 @@ func (g group) busy(explain bool) (reasons []string, lag Lag) {
 	if ok, saw := g.stable(); !ok {
 		return append(reasons, "is not stable: "+saw), lag
 	}
-	lag = g.lag(limit(0, explain))
+	lag = g.lag(g.limit(0))
 	if lag.Total > 0 {
+		g.unmetWhileLagExceeds(0, lag, always)
 		var hints []string
-		if explain {
+		if g.Explains() {
 			hints = lag.onlyHint("the cluster never becomes idle: wait for the group's lag instead, with %s")
 		}
 		return append(reasons, "has "+lag.String()+textfmt.Lines(hints)), lag

@@ -24,7 +24,7 @@ func (c *Checker) UnreadInput() []string {
 	for _, g := range c.groups() {
 		wants = slices.Concat(wants, g.wants(), g.autoCreated())
 	}
-	return append(c.unconnectedProcesses(), c.missedInput(wants, nil)...)
+	return append(c.reasons(c.unconnectedProcesses), c.missedInput(wants, nil)...)
 }
 
 // missesInput is UnreadInput for the consumers that are members of the group, or may be about to join it.
@@ -147,8 +147,7 @@ func (c *Checker) repeatedLookups() (all []want) {
 }
 
 func (c *Checker) hasFetched(client string) bool {
-	n, _ := c.broker.Journal.Requests(journal.RequestQuery{Key: wire.Fetch, Client: client, VisibleTo: c.scope})
-	return n > 0
+	return c.broker.Journal.RequestCounter(journal.RequestQuery{Key: wire.Fetch, Client: client, VisibleTo: c.scope})() > 0
 }
 
 // fetchedTopics returns the topics that the application has created and fetched. Only that shows a

@@ -60,7 +60,7 @@ func (j *Joiners) Passes(met bool, end time.Time, last bool) bool {
 	if isFirst && len(starting) == 0 {
 		return true
 	}
-	g, _ := j.c.group(j.id)
+	g, _ := j.c.members(j.id)
 	members := g.memberProcesses()
 	starting = slices.DeleteFunc(starting, func(p process.Joiner) bool {
 		return members[p.FullName] || !g.inScope(p.Scope) || g.waitsForAdmission(p.Name)

@@ -33,7 +33,8 @@ type Lag struct {
 	// Unknown says why Total does not show whether the group is caught up, or is empty.
 	Unknown string
 
-	g group
+	g      group
+	topics map[string]bool // those that it covers
 }
 
 // Exact is the limit with which Lag counts all records.
@@ -80,7 +81,7 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 	for _, o := range g.Offsets {
 		committed[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
 	}
-	lag, mayReadAborted := Lag{g: g}, g.unfetched()
+	lag, mayReadAborted := Lag{g: g, topics: topics}, g.unfetched()
 	for _, topic := range sorted.Keys(topics) {
 		n, _ := g.b.Partitions(topic)
 		for index := range n {
@@ -182,7 +183,7 @@ func (g group) count(p *Partition, start, end, limit int64) {
 
 // String describes the lag and each partition that has some.
 func (l Lag) String() string {
-	if l.Unknown != "" {
+	if l.Unknown != "" || l.g.isBrief {
 		return l.Unknown
 	}
 	owners := map[ledger.TopicPartition][]string{} // several in a share group, or with a double owner
@@ -221,7 +222,7 @@ func (l Lag) String() string {
 	if len(parts) == 0 {
 		return "a lag of 0"
 	}
-	return fmt.Sprintf("a lag of %d: %s", l.Total, strings.Join(parts, ", "))
+	return fmt.Sprintf("a lag of %d: %s", l.Total, strings.Join(textfmt.Few(parts, "partitions"), ", "))
 }
 
 func (g group) commitText(p Partition) string {
@@ -240,14 +241,21 @@ func (g group) commitText(p Partition) string {
 	return fmt.Sprintf("committed %d", p.Committed)
 }
 
-// LagAtMost reports whether a group's lag is at most n and no work is about to arrive. saw is
-// complete only if explain is set.
-func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw string) {
-	lag := c.lag(id, limit(n, explain), true)
+// LagAtMost reports whether a group's lag is at most n and no work is about to arrive.
+func (c *Checker) LagAtMost(id string, n int64) (ok bool, saw string) {
+	explain := c.Explains()
+	lag := c.lag(id, c.limit(n), true)
+	if lag.Total > n {
+		lag.g.unmetWhileLagExceeds(n, lag, always)
+	}
 	var pending []string
 	if ok = lag.Unknown == "" && lag.Total <= n; ok || explain && lag.Partitions != nil {
 		g := lag.g
-		pending = slices.Concat(g.returningProcesses(), g.lateTopics(g.subscribed()), g.withholdingTransactions(lag.Partitions))
+		pending = g.reasons(g.returningProcesses)
+		if len(pending) == 0 {
+			pending = g.reasons(g.pendingRestarts)
+		}
+		pending = slices.Concat(pending, g.lateTopics(g.subscribed()), g.withholdingTransactions(lag.Partitions))
 		if len(g.Members) == 0 && len(g.PendingMembers) > 0 { // its subscription is not known yet
 			pending = append(pending, "the group "+g.awaitsJoin())
 		}
@@ -261,8 +269,9 @@ func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw stri
 	return ok && len(pending) == 0, saw
 }
 
-func limit(n int64, exact bool) int64 {
-	if exact {
+// limit returns the limit for counting a lag that is compared with n.
+func (c *Checker) limit(n int64) int64 {
+	if c.Explains() {
 		return Exact
 	}
 	return n

@@ -19,7 +19,7 @@ func (l Lag) Explain() diagnose.Lag {
 	g, owned := l.g, l.g.ownedPartitions()
 	found := diagnose.Lag{Total: l.Total, Unowned: map[string][]int32{}, Ignored: l.onlyHint(limitAdvice)}
 	unsent := map[ledger.TopicPartition]bool{}
-	var short []string
+	var short, unattributed []string
 	var topic string
 	var sent int64
 	var unsubscribed, commitsCorrectly, unexplained bool
@@ -54,6 +54,8 @@ func (l Lag) Explain() diagnose.Lag {
 			unexplained = true
 		case g.ledger == nil || g.Protocol == groupstate.Share: // what was sent is unknown
 			unexplained = true
+		case e.Unattributed != "":
+			unattributed, unexplained = append(unattributed, e.Unattributed), true
 		case g.hasUnsentRecords(p):
 			unsent[p.TopicPartition], unexplained = true, true
 		default:
@@ -65,7 +67,7 @@ func (l Lag) Explain() diagnose.Lag {
 			"unless the application is still handling that record, it must commit the record's offset + 1",
 			strings.Join(textfmt.Few(short, "partitions"), ", "))}
 	}
-	found.Unread, found.AllSent = g.notFetched(unsent), sent == l.Total
+	found.Unread, found.AllSent = append(g.notFetched(unsent), unattributed...), sent == l.Total
 	found.Explained = l.Total > 0 && !unexplained && (len(short) == 0 || !commitsCorrectly)
 	return found
 }

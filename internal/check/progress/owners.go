@@ -41,8 +41,13 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 	return s
 }
 
-// summary describes the group with what its clients own.
-func (g group) summary() string { return diagnose.Summary(g.numbers().Group(ClientView(g.b, g.State))) }
+// summary describes the group with what its clients own, if the evaluation explains.
+func (g group) summary() string {
+	if g.isBrief {
+		return ""
+	}
+	return diagnose.Summary(g.numbers().Group(ClientView(g.b, g.State)))
+}
 
 // label names a member in a message.
 func (g group) label(m groups.MemberState) string {

@@ -28,7 +28,7 @@ func (c *Checker) unfinishedJoins(ofGroup func(id string) bool) (all []string) {
 	withMember := map[string]map[string]bool{} // by group
 	for _, j := range c.broker.Processes.UnfinishedJoins(ofGroup) {
 		if withMember[j.Group] == nil {
-			g, _ := c.group(j.Group)
+			g, _ := c.members(j.Group)
 			withMember[j.Group] = g.memberProcesses()
 		}
 		switch {
@@ -68,7 +68,7 @@ func (c *Checker) Quits() (all []string) {
 			continue
 		}
 		topics, _ := g.topics()
-		if lag := g.lagIn(topics, limit(0, true)); lag.Total > 0 {
+		if lag := g.lagIn(topics, c.limit(0)); lag.Total > 0 {
 			all = append(all, fmt.Sprintf("group %s has no members, and process %q has finished by itself; if that is expected, call AwaitExit first; the group has %s",
 				display.Name(g.ID), display.Bounded(name), lag))
 		}

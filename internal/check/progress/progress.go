@@ -9,6 +9,8 @@
 //   - What is unknown or about to change is not done (controls.go, processes.go, joiners.go, steps.go).
 //   - Nor is input that a service has yet to find (input.go).
 //
+// A wait evaluates its condition only when the reason for its last failure has ended (obstacle.go).
+//
 // All methods of a Checker run on the control loop. On a real cluster they use only what Kafka's
 // admin APIs show.
 package progress
@@ -37,13 +39,19 @@ type Checker struct {
 	patterns      patterns
 	lastReasons   map[reasonsKey]lastReasons
 	notedFetches  map[string]bool // the members for which fetchesShared has added a row to the timeline
+
+	// See obstacle.go.
+	isBrief    bool        // the current evaluation describes nothing, and may leave an obstacle
+	obstacle   func() bool // may be nil
+	nextWakeUp time.Time   // the first that the current evaluation has asked for, or zero
+	snapshots  map[string]revised
 }
 
 // NewChecker returns a Checker for a wait that begins now. reactionLimit is how long it allows for
 // something that an application may or may not do.
 func NewChecker(b backend.Backend, scope string, reactionLimit time.Duration) *Checker {
 	c := &Checker{b: b, scope: scope, reactionLimit: reactionLimit, wakeUps: map[int64]bool{}}
-	c.lastReasons, c.notedFetches = map[reasonsKey]lastReasons{}, map[string]bool{}
+	c.lastReasons, c.notedFetches, c.snapshots = map[reasonsKey]lastReasons{}, map[string]bool{}, map[string]revised{}
 	if e, ok := b.(backend.Embedded); ok {
 		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
 	}
@@ -65,6 +73,9 @@ func (c *Checker) mayStillReact(to time.Time) bool {
 
 // wakeAt has the wait evaluated again just after a time.
 func (c *Checker) wakeAt(at time.Time) {
+	if c.nextWakeUp.IsZero() || at.Before(c.nextWakeUp) {
+		c.nextWakeUp = at
+	}
 	if !c.wakeUps[at.UnixNano()] {
 		c.wakeUps[at.UnixNano()] = true
 		time.AfterFunc(time.Until(at)+time.Millisecond, c.broker.Loop.Notify)

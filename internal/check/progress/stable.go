@@ -26,6 +26,10 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 		ok, saw = n == 0 && isEmpty, why
 	case len(g.Members) != n:
 		ok, saw = false, g.summary()
+		c.unmetWhile(func() bool {
+			size, _ := c.broker.Groups.Outline(id)
+			return size != n
+		})
 	case n > 0:
 		if ok, saw = g.stable(); ok {
 			if departed := g.departed(); len(departed) > 0 {
@@ -36,7 +40,7 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	if newcomers := c.newcomers(id); ok && len(newcomers) > 0 {
 		return false, "that many, but more clients want to be members:" + textfmt.Lines(textfmt.Few(newcomers, "clients"))
 	}
-	if !ok {
+	if !ok && c.Explains() {
 		saw += c.tooFewToAdmit(id, n-len(g.Members))
 	}
 	if n == 0 { // otherwise stable has checked the controls
@@ -47,22 +51,27 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 
 func (g group) stable() (ok bool, saw string) {
 	if !groupstate.Settled(g.State) || len(g.Members) == 0 {
+		g.UnmetUntilSettled(g.ID)
 		return false, g.summary()
 	}
 	if g.broker == nil {
 		return true, ""
 	}
-	replaced := g.replacedMembers()
-	if len(replaced) == 0 { // an instance has rejoined the group with its first member
-		replaced = g.restartingMembers()
-	}
-	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), slices.Compact(append(replaced, g.pendingControls()...)))
-	for _, m := range g.Members {
-		// A fenced member keeps the group from being stable even if it is not about to rejoin.
-		if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, g.notRejoined(m)) {
-			pending = append(pending, g.notRejoined(m))
+	byClients := g.reasons(func() []string {
+		pending := g.pendingChanges()
+		for _, m := range g.Members {
+			// A fenced member keeps the group from being stable even if it is not about to rejoin.
+			if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, g.notRejoined(m)) {
+				pending = append(pending, g.notRejoined(m))
+			}
 		}
+		return pending
+	})
+	byMetadata := g.pendingMetadata()
+	if len(byMetadata) > 0 {
+		g.UnmetUntilChange(g.ID)
 	}
+	pending := slices.Concat(byMetadata, g.misspelled(), byClients)
 	if len(pending) > 0 {
 		return false, g.summary() + textfmt.Lines(textfmt.Few(pending, "reasons"))
 	}
@@ -101,7 +110,10 @@ func (g group) pendingMetadata() (pending []string) {
 			}
 		}
 		if len(unowned) > 0 {
-			hint := diagnose.RefreshClause(g.broker.Journal, g.State, g.ledger, name)
+			hint := ""
+			if g.Explains() {
+				hint = diagnose.RefreshClause(g.broker.Journal, g.State, g.ledger, name)
+			}
 			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
 		}
 	}

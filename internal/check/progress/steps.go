@@ -10,7 +10,9 @@ import (
 
 // UnfinishedSteps describes the calls to other systems that the scope's processes are making. It
 // needs the embedded broker.
-func (c *Checker) UnfinishedSteps() (all []string) {
+func (c *Checker) UnfinishedSteps() []string { return c.reasons(c.unfinishedSteps) }
+
+func (c *Checker) unfinishedSteps() (all []string) {
 	for _, s := range c.broker.Processes.Steps() {
 		if !c.inScope(s.Scope) || !c.awaits(s) {
 			continue

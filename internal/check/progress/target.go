@@ -13,7 +13,7 @@ import (
 // without the test's help. It may first let the assignment interval or the pause between two
 // resolutions of a regex pass, and then needs a heartbeat for each step. It needs the embedded broker.
 func (c *Checker) AwaitsTarget(id string) bool {
-	g, ok := c.group(id)
+	g, ok := c.members(id)
 	if !ok || g.Protocol == groupstate.Classic {
 		return false
 	}
@@ -21,6 +21,12 @@ func (c *Checker) AwaitsTarget(id string) bool {
 		return false
 	}
 	return g.AssignmentEpoch < g.Epoch || g.regexIsStale()
+}
+
+// AwaitsClient reports whether a change of a group waits for a live client. It needs the embedded broker.
+func (c *Checker) AwaitsClient(id string) bool {
+	g, _ := c.members(id)
+	return c.broker.Groups.Clients(id).AwaitsClient(time.Now(), g.State, c.broker.Groups.Ledger().Ownership(id))
 }
 
 func (g group) isLive(m groups.MemberState) bool {
@@ -34,7 +40,7 @@ const findPartitionLimit = 12 * time.Second
 // HasNewPartitions reports whether a topic of a live member has grown within findPartitionLimit. A
 // classic group has none, because its leader finds them. It needs the embedded broker.
 func (c *Checker) HasNewPartitions(id string) bool {
-	g, ok := c.group(id)
+	g, ok := c.members(id)
 	if !ok || g.Protocol == groupstate.Classic {
 		return false
 	}

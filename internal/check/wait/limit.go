@@ -101,7 +101,7 @@ func (r *Runner) awaitAdmissionDelay(ctx context.Context, began time.Time, d tim
 func (r *Runner) awaitQuietGroup(ctx context.Context, group string) {
 	b, checker := r.embedded(), progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
 	isChanging := func() bool {
-		return b.Groups.AwaitsClient(group) || checker.AwaitsTarget(group) || checker.HasNewPartitions(group)
+		return checker.AwaitsClient(group) || checker.AwaitsTarget(group) || checker.HasNewPartitions(group)
 	}
 	for ctx.Err() == nil {
 		quiet, cancel := context.WithTimeout(ctx, afterChange)
@@ -133,7 +133,7 @@ func (r *Runner) awaitQuietGroups(ctx context.Context, isDelayed func() bool) {
 		}
 		b.Loop.Inspect(func() {
 			for _, id := range r.Cluster.GroupIDs() {
-				changing[id] = checker.AwaitsTarget(id) || (changing[id] && b.Groups.AwaitsClient(id))
+				changing[id] = checker.AwaitsTarget(id) || (changing[id] && checker.AwaitsClient(id))
 				if changing[id] || checker.HasNewPartitions(id) {
 					end = time.Now().Add(afterChange)
 				}

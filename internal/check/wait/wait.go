@@ -67,6 +67,8 @@ type Spec struct {
 	// AwaitsSearch makes the wait continue while a search changes a group. The other waits must not: an
 	// application that calls one could block that change.
 	AwaitsSearch bool
+	// Checker, if set, is the one that Check uses. Check then runs only when it could have another result.
+	Checker *progress.Checker
 	// Joiners, if set, extends the wait to the processes that may be about to join its group.
 	Joiners *progress.Joiners
 }
@@ -211,7 +213,7 @@ func (e *evaluation) evaluate(last bool) bool {
 	if e.AwaitsSearch {
 		searchWork = e.searchWork(last)
 	}
-	switch e.result, e.saw = e.Check(last); {
+	switch e.check(last); {
 	case e.result != Met:
 	case len(pending) > 0:
 		e.result, e.saw = NotYet, strings.Join(pending, "; ")
@@ -229,6 +231,19 @@ func (e *evaluation) evaluate(last bool) bool {
 		e.noteWaitPassed()
 	}
 	return e.result != NotYet
+}
+
+// check calls Check, unless the checker knows that it would fail again.
+func (e *evaluation) check(explain bool) {
+	if e.Checker == nil {
+		e.result, e.saw = e.Check(explain)
+		return
+	}
+	e.result = NotYet
+	e.Checker.Evaluate(explain, func() (met bool) {
+		e.result, e.saw = e.Check(explain)
+		return e.result != NotYet
+	})
 }
 
 // noteWaitPassed tells the wait's groups. It runs on the loop if there are any.

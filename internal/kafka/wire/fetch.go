@@ -37,6 +37,16 @@ type FetchPartition struct {
 	CurrentLeader        LeaderIDAndEpoch     // v12+, but Kafka sets it only from v16; {-1, -1}: none
 }
 
+// RecordBytes returns the size of all records.
+func (r *FetchResponse) RecordBytes() (n int) {
+	for i := range r.Topics {
+		for j := range r.Topics[i].Partitions {
+			n += totalSize(r.Topics[i].Partitions[j].Records)
+		}
+	}
+	return n
+}
+
 // NewFetchPartition returns a partition response with the given code, which may be None. Its
 // offsets are -1, and it has no records, leader, diverging epoch or preferred replica.
 func NewFetchPartition(partition int32, code Code) FetchPartition {

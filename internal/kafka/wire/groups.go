@@ -25,6 +25,18 @@ func MemberOf(req kmsg.Request) (group, member string, ok bool) {
 	return "", "", false
 }
 
+// SenderOf returns the member ID on whose behalf a request is sent to a group's coordinator, or "".
+func SenderOf(req kmsg.Request) string {
+	if _, member, ok := MemberOf(req); ok {
+		return member
+	}
+	if commit, ok := req.(*kmsg.TxnOffsetCommitRequest); ok {
+		return commit.MemberID
+	}
+	leave, _ := LeaveOf(req)
+	return leave.ID
+}
+
 // GroupOf returns the group that a request names, or "" if it names none or several.
 func GroupOf(req kmsg.Request) string {
 	if group, _, ok := MemberOf(req); ok { // these requests are frequent, so avoid the slice

@@ -68,7 +68,7 @@ func summarize(s fakekafka.GroupState, lags []fakekafka.PartitionLag) groupSumma
 }
 
 func (s *server) describeGroup(g *fakekafka.Group) group {
-	state, lags, paused := s.core.ClientView(g.ID()), g.LagByPartition(), s.k.PausedClients()
+	state, lags := s.core.ClientView(g.ID()), g.LagByPartition()
 	owners := map[topicPartition][]string{}
 	for _, m := range state.Members {
 		for topic, partitions := range m.Owned {
@@ -89,7 +89,7 @@ func (s *server) describeGroup(g *fakekafka.Group) group {
 			return member{
 				ID: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID, Host: m.Host, State: m.State, Epoch: m.Epoch,
 				Label: numbers.Label(g.ID(), m.ID, m.ClientID), ProcessEnd: s.processEnd(g.ID(), m.ID),
-				Paused: slices.Contains(paused, m.ClientID), Subscribed: append([]string{}, m.Subscribed...),
+				Paused: s.core.Embedded().Faults.IsMemberPaused(s.core.Prefix, m.ClientID, m.ID), Subscribed: append([]string{}, m.Subscribed...),
 				Owned: nonEmpty(m.Owned), Revoking: nonEmpty(m.Revoking), ActiveTasks: m.ActiveTasks, StandbyTasks: m.StandbyTasks,
 			}
 		}),
