@@ -68,7 +68,7 @@ func (g *Group) JoinAccepted(memberID, assignor string, now time.Time) {
 		return
 	}
 	m.protocol, m.isInRound = assignor, true
-	if isEager(assignor) {
+	if len(m.held) > 0 && isEager(assignor) {
 		cause := "the group changed to the eager assignor " + assignor
 		g.giveUp(m, m.held, g.loss(m, now, model.EventRevoked, cause), cause)
 	}
