@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -51,6 +50,8 @@ type Conn struct {
 	ahead     chan Frame
 	aheadChan chan Frame // reused for ahead; empty between uses
 	reader    atomic.Int32
+	hasSpare  atomic.Bool   // a goroutine waits for wakeSpare; see finish
+	wakeSpare chan struct{} // has room for the one signal
 
 	lastArrival time.Time    // see passVirtualTime
 	arrivals    atomic.Int64 // the requests so far, with the tag faketime
@@ -87,7 +88,7 @@ type Conn struct {
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, Listener: l, nc: nc, socketClosed: make(chan struct{})}
+	c := &Conn{server: n, Listener: l, nc: nc, socketClosed: make(chan struct{}), wakeSpare: make(chan struct{}, 1)}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
@@ -124,24 +125,13 @@ type Frame struct {
 	Err   error
 }
 
-// States of the goroutine that reads ahead.
-const (
-	readsAhead int32 = iota
-	hasRead          // it has put its frame in the channel and ended
-	takesOver        // it serves the connection once it has the frame
-)
-
-// errTakenOver ends the goroutine that served a connection. The goroutine that reads ahead takes
-// its place.
-var errTakenOver = errors.New("another goroutine serves the connection")
-
 func (c *Conn) serve() {
 	growStack()
 	err := c.establish()
 	if err == nil {
 		err = c.loop(c.next())
 	}
-	c.end(err)
+	c.finish(err)
 }
 
 // isRetry reports whether the client has recently been disconnected for the same lasting reason.
@@ -156,12 +146,8 @@ func (c *Conn) isRetry(err error) bool {
 	return false
 }
 
-// end closes the connection because of err. If another goroutine has taken the connection over, it
-// does nothing.
+// end closes the connection because of err.
 func (c *Conn) end(err error) {
-	if err == errTakenOver {
-		return
-	}
 	var bad badInput
 	if errors.As(err, &bad) && !c.isRetry(err) {
 		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+c.remedy(err))
@@ -278,59 +264,6 @@ func (c *Conn) readFrame() ([]byte, error) {
 		err = badInput{err}
 	}
 	return frame, err
-}
-
-// next returns the frame that was read ahead, or reads a new one. If the read-ahead is still in
-// progress, next returns errTakenOver and the reading goroutine takes over the connection. A parked
-// request then costs one goroutine switch instead of two.
-func (c *Conn) next() ([]byte, error) {
-	if ch := c.ahead; ch != nil {
-		c.ahead = nil
-		if c.reader.CompareAndSwap(readsAhead, takesOver) {
-			return nil, errTakenOver
-		}
-		f := <-ch
-		return f.bytes, f.Err
-	}
-	return c.readFrame()
-}
-
-// ReadAhead starts to read the next frame while a request is parked. The channel receives the
-// frame, or the error that ends the connection. The receiver must put the value back for next.
-func (c *Conn) ReadAhead() chan Frame {
-	if c.ahead == nil {
-		if c.aheadChan == nil {
-			c.aheadChan = make(chan Frame, 1)
-		}
-		c.ahead = c.aheadChan
-		c.reader.Store(readsAhead)
-		c.server.set.Runner.Fork(c.aheadReader)
-	}
-	return c.ahead
-}
-
-// aheadReader is the goroutine that ReadAhead starts.
-func (c *Conn) aheadReader() {
-	f, err := c.readFrame()
-	if isClientsClose(err) {
-		c.noteGivenUp()
-	}
-	if c.reader.CompareAndSwap(readsAhead, hasRead) {
-		c.aheadChan <- Frame{f, err}
-		return
-	}
-	growStack()
-	c.end(c.loop(f, err))
-}
-
-// growStack gives a new goroutine enough stack for the request chain. The runtime would otherwise
-// grow it at the end of the chain, where it must adjust every frame. In a rebalance, each request
-// runs on a new goroutine, and that took a fifth of the CPU time.
-//
-//go:noinline
-func growStack() {
-	var frame [5 << 10]byte
-	runtime.KeepAlive(&frame)
 }
 
 func (c *Conn) ClientID() string {
