@@ -22,7 +22,7 @@ import (
 func (c *Checker) UnreadInput() []string {
 	wants := slices.Concat(c.fetchedTopics(), c.repeatedLookups())
 	for _, g := range c.groups() {
-		wants = slices.Concat(wants, g.wants(), g.autoCreated())
+		wants = append(append(wants, g.wants()...), g.autoCreated()...)
 	}
 	return append(c.reasons(c.unconnectedProcesses), c.missedInput(wants, nil)...)
 }
