@@ -54,6 +54,9 @@ func BenchmarkScaling(b *testing.B) {
 		{"classic-topics", 70, func(s *scaling) { scaleGroupTopics(s, fk.Classic) }},
 		{"consumer-topics", 70, func(s *scaling) { scaleGroupTopics(s, fk.Consumer) }},
 		{"days", 18, scaleDays},
+		{"http-members", 50, scaleHTTPMembers},
+		{"http-groups", 70, scaleHTTPGroups},
+		{"http-cases", 90, scaleHTTPCases},
 	} {
 		b.Run(w.name, func(b *testing.B) {
 			small := &scaling{B: b, n: w.n, best: map[string]time.Duration{}}
