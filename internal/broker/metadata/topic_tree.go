@@ -8,8 +8,11 @@ type topicTree struct{ tree any }
 
 type topicBTree = btree.Map[string, *Topic]
 
+// treeDegree is low, because each change of a topic copies one node of each level.
+const treeDegree = 6
+
 //go:noinline
-func newTopicTree() topicTree { return topicTree{new(topicBTree)} }
+func newTopicTree() topicTree { return topicTree{btree.NewMap[string, *Topic](treeDegree)} }
 
 //go:noinline
 func (tt topicTree) clone() topicTree { return topicTree{tt.tree.(*topicBTree).Copy()} }
