@@ -1,6 +1,7 @@
 package fakekafka_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -55,6 +56,31 @@ func TestRejoinWithEpochZero(t *testing.T) {
 			}
 			_, code = beat(0)
 			require.Equal(t, c.want, code, "%+v", c)
+			if c.want != 0 {
+				time.Sleep(20 * time.Second)
+				msg := timeoutMessage(t, stableWith(k.Group("g"), 2))
+				require.Contains(t, msg, "(KAFKA-19233); evict the member")
+				require.Contains(t, msg, "the coordinator rejects the requests of c")
+			}
 		}, opts...)
+	}
+}
+
+func TestScriptedMemberLeavesIfItsRejoinIsFenced(t *testing.T) {
+	t.Parallel()
+	for version, leaves := range map[string]bool{"4.1": true, "4.2": false} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			g := k.Group("g")
+			for i, id := range []string{"a", "b"} {
+				k.Join("g", fk.Member{ClientID: id, Protocol: fk.Consumer, Topics: []string{"orders"}})
+				g.AwaitStable(t, i+1)
+			}
+			fences := k.On(fk.ConsumerGroupHeartbeat).From("a").Times(2).Fail(fk.FencedMemberEpoch)
+			k.Topic("orders").AddPartitions(2)
+			fences.AwaitCount(t, 2)
+			g.AwaitStable(t, 2)
+			require.Len(t, g.Assignment()["a"]["orders"], 3)
+			require.Equal(t, leaves, strings.Contains(g.Timeline(), " left"), g.Timeline())
+		}, fk.Version(version), fk.Topic("orders", 4))
 	}
 }

@@ -36,9 +36,13 @@ func FencedEpoch(protocol string, received, current int32) *effects.Error {
 	if received > current {
 		relation = "greater"
 	}
-	return effects.Errorf(errcode.FencedMemberEpoch,
+	err := effects.Errorf(errcode.FencedMemberEpoch,
 		"The %s group member has a %s member epoch (%d) than the one known by the group coordinator (%d). "+
 			"The member must abandon all its partitions and rejoin.", protocol, relation, received, current)
+	if received == JoinEpoch {
+		err.Reason = "Kafka before 4.2 fences a member that joins again with its ID (KAFKA-19233); evict the member, or use a later version"
+	}
+	return err
 }
 
 // GroupFull returns GROUP_MAX_SIZE_REACHED.

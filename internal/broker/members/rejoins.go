@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -67,6 +68,9 @@ func (g *Group) NoteHeldFetch(member string, from *Client) {
 		r.rejoin.hasHeldFetch = true
 	}
 }
+
+// FencesRejoins reports whether the coordinator fences a dynamic member that joins again with its ID.
+func (g *Group) FencesRejoins() bool { return groupcontrol.ChecksJoinEpochs(g.table.controls) }
 
 // IsLockedOut reports whether a static KIP-848 member was fenced, and so cannot rejoin.
 func (g *Group) IsLockedOut(member string) bool {

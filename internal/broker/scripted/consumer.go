@@ -12,11 +12,19 @@ import (
 
 // This file implements KIP-848 for a scripted member, with ConsumerGroupHeartbeat v1.
 
+// leaveEpoch is the epoch of a heartbeat that leaves the group, and of its response.
+const leaveEpoch = -1
+
 // nextConsumer returns the member's next automatic heartbeat, or nil.
 func (s *Member) nextConsumer() kmsg.Request {
 	switch s.phase {
 	case phaseOut:
 		s.notified, s.reportOwned = false, false
+		if s.mustLeave {
+			leave := s.consumerHeartbeat(false)
+			leave.(*kmsg.ConsumerGroupHeartbeatRequest).MemberEpoch = leaveEpoch
+			return leave
+		}
 		return s.consumerHeartbeat(true)
 	case phaseStable:
 		if s.notified || s.reportOwned {
@@ -73,8 +81,10 @@ func (s *Member) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 // onConsumerHeartbeat handles a ConsumerGroupHeartbeat response.
 func (s *Member) onConsumerHeartbeat(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 	switch code := wire.Code(resp.ErrorCode); {
+	case code == wire.None && s.mustLeave && resp.MemberEpoch == leaveEpoch:
+		s.mustLeave = false
 	case code == wire.None:
-		s.phase = phaseStable
+		s.phase, s.mustLeave = phaseStable, false
 		if resp.MemberID != nil {
 			s.id = *resp.MemberID
 		}
@@ -98,6 +108,8 @@ func (s *Member) onConsumerHeartbeat(resp *kmsg.ConsumerGroupHeartbeatResponse) 
 			s.owned, s.reportOwned = next, true
 		}
 	case code == wire.FencedMemberEpoch, code == wire.UnknownMemberID:
+		isFencedJoin := code == wire.FencedMemberEpoch && s.phase == phaseOut && s.spec.Instance == ""
+		s.mustLeave = isFencedJoin && s.driver.Groups.Clients(s.group).FencesRejoins()
 		s.epoch, s.phase, s.owned, s.pending = 0, phaseOut, map[string][]int32{}, nil
 	case retriable(code):
 		s.notified = true

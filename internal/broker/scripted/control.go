@@ -243,7 +243,7 @@ func (s *Member) leaveRequest(temporarily bool) kmsg.Request {
 		return leave
 	}
 	hb := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	hb.Version, hb.MemberEpoch = 1, -1
+	hb.Version, hb.MemberEpoch = 1, leaveEpoch
 	if temporarily {
 		hb.MemberEpoch = -2
 	}

@@ -75,6 +75,7 @@ type Member struct {
 	late        kmsg.Response // a response that arrived while it was paused or silent
 	notified    bool          // the group may have changed, so it should send a heartbeat
 	rejoins     bool
+	mustLeave   bool // KIP-848: the coordinator fences its joins until it has left
 	reportOwned bool // KIP-848: the next heartbeat must list the owned partitions
 	queued      bool
 	retryAt     time.Time // set after a lost response or a retriable error

@@ -48,11 +48,11 @@ func (g Group) facts(history []groups.Event) groupFacts {
 		f.malformed = g.malformedFindings(f.state)
 		for _, m := range f.state.Members {
 			if !co.Status(g.id, m.ID).Heartbeats() || co.Clients(g.id).IsLockedOut(m.ID) {
-				f.silent[m.ID] = g.silence(m.ID)
+				f.silent[m.ID] = f.silence(m.ID)
 			}
 		}
 		for _, id := range co.Stalled(f.state) {
-			f.silent[id] = g.silence(id)
+			f.silent[id] = f.silence(id)
 		}
 	})
 	for _, m := range f.state.Members {
@@ -68,7 +68,7 @@ func (g Group) facts(history []groups.Event) groupFacts {
 
 // silence says why the coordinator gets no heartbeats from a member, with %s for its label. It runs on
 // the loop.
-func (g Group) silence(member string) string {
+func (g groupFacts) silence(member string) string {
 	clients := g.Broker.Groups.Clients(g.id)
 	if clients.IsLockedOut(member) {
 		return "%s was fenced, and a static KIP-848 member cannot rejoin; restart its client, or evict it"
@@ -80,8 +80,19 @@ func (g Group) silence(member string) string {
 		if isBlocked := link.Held || g.Broker.Groups.IsDelayed(g.id, member); isBlocked && link.Open && !link.Paused {
 			return "the test blocks the heartbeats of %s"
 		}
+		if link.Reachable() && g.isRefused(member) {
+			return "the coordinator rejects the requests of %s"
+		}
 	}
 	return "%s is not sending heartbeats" + whySilent(c)
+}
+
+// isRefused reports whether the coordinator has rejected a member's request since its latest heartbeat.
+func (g groupFacts) isRefused(member string) bool {
+	i := slices.IndexFunc(g.state.Members, func(m groups.MemberState) bool { return m.ID == member })
+	return i >= 0 && slices.ContainsFunc(g.events, func(e groups.Event) bool {
+		return e.Kind == groups.EventRefused && e.Member == member && e.At.After(g.state.Members[i].LastHeartbeat)
+	})
 }
 
 // whySilent returns "" if the reason is unknown, or is a pause, which has its own line.
