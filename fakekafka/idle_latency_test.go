@@ -16,6 +16,7 @@ func TestIdleWaitsForAResponseOnItsWay(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		m := joinRaw(t, k, "g", "a")
 		k.Broker(1).Latency(time.Second)
+		k.On(fk.OffsetCommit).After(3).Times(2).Fail(fk.CoordinatorLoadInProgress)
 		for _, c := range []struct {
 			name string
 			req  kmsg.Request
@@ -27,7 +28,12 @@ func TestIdleWaitsForAResponseOnItsWay(t *testing.T) {
 			{"a fetch with records", fetchFrom(0, 0, -1, "other", 0), time.Second},
 			{"a commit", m.commit(0), time.Second},
 			{"the same commit", m.commit(0), 0},
+			{"a lookup", &kmsg.MetadataRequest{Version: 9}, time.Second},
+			{"the same lookup", &kmsg.MetadataRequest{Version: 9}, 0},
 			{"another commit", m.commit(1), time.Second},
+			{"a commit that fails", m.commit(1), time.Second},
+			{"a retry that fails", m.commit(1), time.Second},
+			{"a retry that succeeds", m.commit(1), time.Second},
 		} {
 			m.Send(c.req)
 			began := time.Now()

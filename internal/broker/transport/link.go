@@ -122,17 +122,32 @@ func isRoutine(r *Request, a protocol.Response) bool {
 		return a.ErrorCode == wire.None && a.RecordBytes() == 0
 	case *wire.ShareFetchResponse:
 		return a.Head.ErrorCode == 0 && a.RecordBytes() == 0 && !protocol.Acknowledges(r.Body)
-	case *kmsg.OffsetCommitResponse: // Java commits the same offsets at each interval
-		last, this := Slot[lastCommit](r.Session), lastCommit(r.Body.AppendTo(nil))
-		isRepeat := *last == this
-		*last = this
-		return isRepeat
+	}
+	switch r.Key {
+	case wire.OffsetCommit, wire.Metadata, wire.ApiVersions: // Java's automatic commits, and health checks
+		return isRepeat(r, a)
 	}
 	return r.Key == wire.Heartbeat || protocol.IsGroupHeartbeat(r.Key)
 }
 
-// lastCommit is the body of a connection's latest OffsetCommit request on a slow link.
-type lastCommit string
+// lastBodies has a connection's latest request of each API that isRepeat has seen.
+type lastBodies map[wire.Key]string
+
+// isRepeat reports whether a request has succeeded, as has the connection's previous one of that API with
+// the same body. A client waits for the response to a retry.
+func isRepeat(r *Request, a protocol.Response) bool {
+	last := Slot[lastBodies](r.Session)
+	if *last == nil {
+		*last = lastBodies{}
+	}
+	previous, exists := (*last)[r.Key]
+	if protocol.FirstFailure(a).Code != wire.None {
+		delete(*last, r.Key)
+		return false
+	}
+	(*last)[r.Key] = string(r.Body.AppendTo(nil))
+	return exists && previous == (*last)[r.Key]
+}
 
 // send queues a response for delayed delivery. To keep their order, all later responses of the
 // connection are queued too, even if the link is fast again.

@@ -226,7 +226,8 @@ func (ns *Servers) Undelivered(scope string) (busy []string) {
 		awaited := cn.state.awaited
 		cn.state.mu.Unlock()
 		if awaited > 0 && cn.IsOpen() && strings.HasPrefix(cn.Scope(), scope) {
-			busy = append(busy, fmt.Sprintf("a response of broker %d to client %q is on its way", cn.NodeID(), cn.ClientID()))
+			busy = append(busy, fmt.Sprintf("a response of broker %d to client %q is on its way; if the client never stops sending, "+
+				"remove the broker's latency and bandwidth limit first", cn.NodeID(), cn.ClientID()))
 		}
 	}
 	return busy
