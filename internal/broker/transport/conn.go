@@ -50,8 +50,8 @@ type Conn struct {
 	ahead     chan Frame
 	aheadChan chan Frame // reused for ahead; empty between uses
 	reader    atomic.Int32
-	hasSpare  atomic.Bool   // a goroutine waits for wakeSpare; see finish
-	wakeSpare chan struct{} // has room for the one signal
+	hasSpare  atomic.Bool // a goroutine waits for wakeSpare; see finish
+	wakeSpare chan struct{}
 
 	lastArrival time.Time    // see passVirtualTime
 	arrivals    atomic.Int64 // the requests so far, with the tag faketime
@@ -88,7 +88,7 @@ type Conn struct {
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, Listener: l, nc: nc, socketClosed: make(chan struct{}), wakeSpare: make(chan struct{}, 1)}
+	c := &Conn{server: n, Listener: l, nc: nc, socketClosed: make(chan struct{}), wakeSpare: make(chan struct{})}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)

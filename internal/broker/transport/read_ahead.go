@@ -42,9 +42,9 @@ func (c *Conn) ReadAhead() chan Frame {
 		}
 		c.ahead = c.aheadChan
 		c.reader.Store(readsAhead)
-		if c.hasSpare.CompareAndSwap(true, false) {
-			c.wakeSpare <- struct{}{}
-		} else {
+		select {
+		case c.wakeSpare <- struct{}{}:
+		default:
 			c.server.set.Runner.Fork(func() {
 				growStack()
 				c.finish(c.readAndServe())
@@ -83,15 +83,13 @@ func (c *Conn) awaitAsSpare() bool {
 	if !c.hasSpare.CompareAndSwap(false, true) {
 		return false
 	}
+	defer c.hasSpare.Store(false)
 	select {
 	case <-c.wakeSpare:
+		return true
 	case <-c.done:
-		if c.hasSpare.CompareAndSwap(true, false) {
-			return false
-		}
-		<-c.wakeSpare // ReadAhead has just chosen this goroutine, and end waits for its frame
+		return false
 	}
-	return true
 }
 
 // growStack gives a new goroutine enough stack for the request chain. The runtime would otherwise
