@@ -128,6 +128,8 @@ func TestDecode(t *testing.T) {
 	asMap.RequireRecords(t, fk.InOrder(fk.JSON(`{"n":7}`)))
 	topic.Decode(func(v []byte) (any, error) { return fmt.Appendf(nil, "[%s]", v), nil }).RequireRecords(t, fk.InOrder(fk.JSON(`[8]`)))
 	require.Contains(t, diffOf(t, asMap, fk.InOrder(fk.JSON(`{"n":0}`))), "the decoder failed: strconv.Atoi")
+	require.NoError(t, topic.Produce(fk.V("9")))
+	asMap.Decode(nil).RequireRecords(t, fk.AnyOrder(fk.V("x"), fk.JSON(`9`)))
 }
 
 func TestAtLeastOnce(t *testing.T) {

@@ -35,7 +35,9 @@ type topicState struct {
 // decoder.
 func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandle {
 	decoded := *t
-	decoded.decode = (*match.Decoder)(&decode)
+	if decoded.decode = nil; decode != nil {
+		decoded.decode = (*match.Decoder)(&decode)
+	}
 	return &decoded
 }
 

@@ -159,3 +159,15 @@ func TestJSONMatchesOnlyEncodedValuesOfATopicWithASubject(t *testing.T) {
 	orders.RequireRecords(t, fk.InOrder(other))
 	orders.RequireRecords(t, fk.AtMostOnce(other))
 }
+
+func TestNoMoreCannotCheckAnUndecodableRecordWithAnotherHeader(t *testing.T) {
+	t.Parallel()
+	k, _, _ := start(t)
+	orders := k.Topic("orders")
+	orders.Produce(fk.KV("k", `{"id":1}`).With("attempt", "1"))
+	orders.RequireRecords(t, fk.AtMostOnce(fk.JSON(`{"id":1}`).WithKey("k").With("attempt", "1")))
+	orders.RequireNoMore(t)
+	orders.Produce(fk.KV("k", "\x00\x00\x00\x00\x63\x02").With("attempt", "2")) // the registry has no schema 99
+	orders.AwaitCount(t, 1)
+	require.Contains(t, faketb.FatalMessage(t, orders.RequireNoMore), "cannot check")
+}

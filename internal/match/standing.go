@@ -53,7 +53,7 @@ type watched struct {
 type watchedView struct {
 	next      Cursor
 	all, open []*watched  // open are those without matchedAll
-	loose     *evaluation // has the loosened patterns of all, and no records
+	loose     *evaluation // has the patterns of all, and no records; its index has them loosened
 	byClass   map[*class][]*watched
 }
 
@@ -96,7 +96,7 @@ func (w *watch) add(e *watched) {
 	for _, p := range e.Patterns {
 		loose := p.loosened()
 		class := v.loose.pairing.index.add(&loose)
-		v.byClass[class], v.loose.Patterns = append(v.byClass[class], e), append(v.loose.Patterns, loose)
+		v.byClass[class], v.loose.Patterns = append(v.byClass[class], e), append(v.loose.Patterns, p)
 	}
 	v.loose.jsonOutlines, v.loose.textOutlines = outlines{}, outlines{}
 	if !e.matchedAll {
@@ -134,8 +134,8 @@ func (w *watch) readNew(extent Extent) {
 			}
 		}
 		for _, e := range v.open {
-			if !w.suspected[e] && (e.eval.final || e.eval.misses.why(e.eval.pairing) != "") {
-				w.suspected[e] = true
+			if !w.suspected[e] && (e.eval.final || isTooLargeToKeep(e.eval) || e.eval.misses.why(e.eval.pairing) != "") {
+				w.suspected[e], e.eval = true, nil
 			}
 		}
 	}
@@ -183,11 +183,17 @@ func (w *watch) suspects() []*watched {
 
 // noteCheck ends the suspicion of an assertion if a search has shown that it holds.
 func (w *watch) noteCheck(e *watched, again *Search) {
-	if again.Final() || again.eval.withheld != nil {
+	if again.Final() || again.eval.withheld != nil || (!e.matchedAll && isTooLargeToKeep(again.eval)) {
 		return
 	}
 	delete(w.suspected, e)
 	if e.checked = again.extent.Partitions; !e.matchedAll {
 		e.eval = again.eval
 	}
+}
+
+// isTooLargeToKeep reports whether an evaluation has grown with the topic. Its assertion is searched each time.
+func isTooLargeToKeep(e *evaluation) bool {
+	const maxKeptMisses = 256
+	return len(e.misses.keyMisses) > maxKeptMisses
 }

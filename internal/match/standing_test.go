@@ -89,3 +89,23 @@ func TestNoMoreFindsLaterEvidenceAgainstAPattern(t *testing.T) {
 	require.False(t, ok)
 	require.Contains(t, search.Diff(), "differs only in its key")
 }
+
+func TestWatchKeepsNoEvaluationThatGrowsWithTheTopic(t *testing.T) {
+	s, topic := stableTopic(1)
+	require.True(t, holds(topic, AtMostOnce, kv("early", "v")))
+	require.True(t, holds(topic, NoMore))
+	var all []Pattern
+	for i := range 1000 {
+		s.add(0, fmt.Sprint("k", i), "v")
+		all = append(all, kv(fmt.Sprint("k", i), "v"))
+	}
+	require.True(t, holds(topic, InOrder, all...))
+	require.True(t, holds(topic, AtMostOnce, kv("late", "v")))
+	require.True(t, holds(topic, NoMore))
+	for _, state := range topic.Tracker.topics {
+		require.Len(t, state.watch.all, 2)
+		for _, e := range state.watch.all {
+			require.Nil(t, e.eval)
+		}
+	}
+}
