@@ -121,3 +121,16 @@ func TestReleaseWaitsForALaterRulesCallback(t *testing.T) {
 		})
 	}
 }
+
+func TestRuleThatIsOnlyReservedAtTheEndIsUnused(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) {
+			k := fk.Start(tb, fk.InMemoryNetwork(), fk.Topic("orders", 1))
+			k.On(fk.Produce).LoseReply()
+			delay := k.On(fk.Produce).Delay(time.Hour)
+			dialRaw(t, k, "c").Send(produceTo(t, "orders", 0))
+			delay.AwaitCount(t, 1)
+		}), "LoseReply() never acted on a request")
+	})
+}

@@ -72,7 +72,7 @@ func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	case sharesID && everything:
 		err = fmt.Errorf("another member has the client ID %q, so the pause would block it too; give each client its own client.id, %s",
 			display.Bounded(s.ClientID), m.g.k.pick(
-				"run each with Go or Exec, or use Pause(GroupTraffic), which blocks only this member's group requests",
+				"run each with Go or Exec, or use Pause(GroupTraffic), which blocks only this member's group requests; to block them all, use Isolate",
 				`run each on an instance's address, or pause with the scope "group", which blocks only this member's group requests`))
 	case s.ClientID == "" && !sharesID:
 		err = fmt.Errorf("the client of %s has no client.id, which a pause requires: set one", s.ID)

@@ -72,3 +72,14 @@ func TestResumeEndsThePauseOfOneMember(t *testing.T) {
 		require.Equal(t, members[1].ID, g.State().Members[0].ID)
 	}, orders)
 }
+
+func TestResumeByClientIDAfterThePausedMemberHasExpired(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		g.Member(twoWithOneID(t, k, classic)).Pause(fk.GroupTraffic)
+		k.FastForward(time.Minute)
+		g.AwaitStable(t, 1)
+		require.NoError(t, g.Member("kgo").Resume())
+		require.Empty(t, k.PausedClients())
+	}, orders)
+}

@@ -87,7 +87,7 @@ func (r *Rule) noteRejection() {
 
 // isUnused reports whether the rule must fail its test. It requires r.mu.
 func (r *Rule) isUnused() bool {
-	return !r.Internal && !r.Optional && r.acted+r.reserved == 0 && !r.hasRejected
+	return !r.Internal && !r.Optional && r.acted == 0 && !r.hasRejected
 }
 
 // retryCounter detects a client that a rule keeps failing forever.

@@ -200,15 +200,15 @@ func isolatedText(client string) string {
 	return "client " + client
 }
 
-// Resume ends the pauses that block a member. If t.Member is "", the name may be that of a former
-// member, or a client ID that several have. It also ends the pauses that the test started under the same member name, because the member
+// Resume ends the pauses that block a member. The name may be that of a former member, or a client ID that
+// several have. It also ends the pauses that the test started under the same member name, because the member
 // may have a different client by now.
 func (in *Injector) Resume(t Target) error {
 	client, group := t.Client, t.Group
 	isTarget := func(p *pause) bool {
 		isOfClient := p.client == client
 		if p.member != "" {
-			isOfClient = p.member == cmp.Or(t.Member, t.Called) || (t.Member == "" && p.asked.group == group && p.client == t.Called)
+			isOfClient = p.member == cmp.Or(t.Member, t.Called) || (p.asked.group == group && p.client == t.Called)
 		}
 		return !p.isolation && (isOfClient || p.asked == memberName{group, t.Called})
 	}

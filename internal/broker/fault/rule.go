@@ -163,7 +163,7 @@ func (in *Injector) RemoveRule(r *Rule) {
 
 // keepIfUnused records a removed rule that never acted. It requires in.rules.mu and r.mu.
 func (in *Injector) keepIfUnused(r *Rule) {
-	if !r.isUnused() {
+	if !r.isUnused() || r.reserved > 0 { // the reserved request decides
 		return
 	}
 	idle := &in.rules.idle
