@@ -2,9 +2,11 @@ package share
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // The assertions on a group cover all that it has done. This file therefore keeps the findings of a
@@ -18,7 +20,7 @@ type pastFindings struct{ skipped, archived keptFindings }
 
 type keptFindings struct {
 	topics, texts []string
-	omitted       int
+	omitted       map[string]int // by topic
 }
 
 // keepFindings must be called before the share-partition of a deleted topic is dropped.
@@ -34,24 +36,27 @@ func (m *Manager) keepFindings(p *partition) {
 }
 
 func (k *keptFindings) add(topic string, texts []string) {
-	for _, text := range texts {
-		if len(k.texts) == maxKeptFindings {
-			k.omitted++
-		} else {
-			k.topics, k.texts = append(k.topics, topic), append(k.texts, text)
+	n := min(len(texts), maxKeptFindings-len(k.texts))
+	k.topics, k.texts = append(k.topics, slices.Repeat([]string{topic}, n)...), append(k.texts, texts[:n]...)
+	if n < len(texts) {
+		if k.omitted == nil {
+			k.omitted = map[string]int{}
 		}
+		k.omitted[topic] += len(texts) - n
 	}
 }
 
-// list returns the findings in some topics. The omitted ones may belong to any topic.
+// list returns the findings in some topics.
 func (k keptFindings) list(only ledger.Topics) (texts []string) {
 	for i, text := range k.texts {
 		if only.Covers(k.topics[i]) {
 			texts = append(texts, text)
 		}
 	}
-	if k.omitted > 0 {
-		texts = append(texts, fmt.Sprintf("%d more in deleted topics, whose names were not kept", k.omitted))
+	for _, topic := range sorted.Keys(k.omitted) {
+		if only.Covers(topic) {
+			texts = append(texts, fmt.Sprintf("%d more in the deleted topic %s", k.omitted[topic], topic))
+		}
 	}
 	return texts
 }
