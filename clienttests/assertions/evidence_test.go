@@ -4,6 +4,7 @@ package assertions
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -16,20 +17,20 @@ import (
 // These tests compare two runs with one symptom. The failure of each must name only its own cause.
 
 func TestCauseOfAReplay(t *testing.T) {
-	const rewound, uncommitted = `"a" had moved the committed offset back from 2 to 1`, "left before it committed"
+	const rewound, uncommitted = `"a" had moved the committed offset back from 3 to 1`, "left before it committed"
 	for _, c := range []struct {
 		commits     []int64
 		want, omits string
-	}{{[]int64{2, 1}, rewound, uncommitted}, {[]int64{1}, uncommitted, rewound}} {
+	}{{[]int64{3, 1}, rewound, uncommitted}, {[]int64{3, 2, 1}, rewound, uncommitted}, {[]int64{1}, uncommitted, rewound}} {
 		inBubble(t, func(t *testing.T, f fixture) {
-			f.fill(2)
+			f.fill(3)
 			a := f.consumer("a")
-			require.Len(t, poll(a), 2)
+			require.Len(t, poll(a), 3)
 			for _, offset := range c.commits {
 				f.commit(a, 0, offset)
 			}
 			a.Close()
-			require.Len(t, poll(f.consumer("b")), 1)
+			require.Len(t, poll(f.consumer("b")), 2)
 			out := f.k.Topic("out")
 			out.Produce(fakekafka.V("duplicate"))
 			message := faketb.FatalMessage(t, out.RequireNoMore)
@@ -76,6 +77,23 @@ func TestCauseOfAStartAtTheLogEnd(t *testing.T) {
 			require.NotContains(t, message, omits)
 		})
 	}
+}
+
+func TestLaterSeekIsNotBlamedOnTheResetPolicy(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.fill(1)
+		a := f.consumer("a")
+		require.Len(t, poll(a), 1)
+		a.PauseFetchTopics("in")
+		time.Sleep(6 * time.Second) // its waiting fetch ends
+		f.fill(2)
+		a.SetOffsets(map[string]map[int32]kgo.EpochOffset{"in": {0: {Epoch: -1, Offset: 3}}})
+		a.ResumeFetchTopics("in")
+		require.Empty(t, poll(a))
+		message := f.g.LagAtMost(canceled(t), 0).Error()
+		require.Contains(t, message, "2 records are skipped")
+		require.NotContains(t, message, "auto.offset.reset")
+	})
 }
 
 func TestFetchOfAnotherClientIDIsNotCalledMissing(t *testing.T) {

@@ -140,3 +140,19 @@ func TestAwaitReopenedIfAClientNoLongerNeedsABroker(t *testing.T) {
 		})
 	}
 }
+
+func TestAwaitReopenedIfAMemberUnsubscribes(t *testing.T) {
+	for name, protocol := range protocols {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				k.Topic("orders").MoveLeader(0, 1)
+				k.Topic("other").MoveLeader(0, 2)
+				cl := connect(t, k, "a", append(memberOf("g", protocol), kgo.ConsumeTopics("orders", "other"))...)
+				k.Group("g").AwaitFetching(t)
+				require.Equal(t, 2, k.FetchSessions().EvictAll())
+				cl.PurgeTopicsFromConsuming("orders")
+				require.NoError(t, k.FetchSessions().Reopened(within(t, 30*time.Second)))
+			}, fk.Brokers(2), fk.Topic("orders", 1, fk.Replicas(2)), fk.Topic("other", 1, fk.Replicas(2)))
+		})
+	}
+}

@@ -56,6 +56,8 @@ func (a *account) noteRewind(e *model.Event, log Log) {
 		if r.client == "" && a.last != nil { // the end of a transaction names no client
 			r.client = a.last.client.Name
 		}
+	case e.Offset < a.commitBase(log):
+		r.to = min(r.to, e.Offset)
 	}
 }
 

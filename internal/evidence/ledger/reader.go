@@ -243,7 +243,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		if !startsAtCommit {
 			a.confirmAll(f.Offset, a.owner)
 		}
-		a.checkPosition(r, f.Offset, log, out)
+		a.checkPosition(r, f.Offset, first || withdrawn, log, out)
 	}
 	*a.ownerStart = min(*a.ownerStart, f.Offset)
 	r.start, r.next, r.late = min(r.start, f.Offset), next, response{}

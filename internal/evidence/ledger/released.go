@@ -46,12 +46,15 @@ func (p *Partition) FetchedFor(done <-chan struct{}) (members []Member) {
 	return members
 }
 
-// HaveHandedOver reports whether each of the members is still in its group, in which another member owns
-// a partition. It is false if there are no members.
+// HaveHandedOver reports whether each of the members is still in its group, which has given a partition to
+// another member or no longer assigns it. It is false if there are no members.
 func (l *Ledger) HaveHandedOver(members []Member, tp TopicPartition) bool {
 	for _, m := range members {
 		g := l.Ownership(m.Group)
-		if g == nil || g.Client(m.ID) == nil || g.Owner(tp) == nil || g.Owner(tp).Member == m.ID {
+		if g == nil || g.Client(m.ID) == nil {
+			return false
+		}
+		if owner := g.Owner(tp); (owner == nil && !g.AssignsToNobody(tp)) || (owner != nil && owner.Member == m.ID) {
 			return false
 		}
 	}

@@ -18,6 +18,7 @@ type skip struct {
 	beyondEnd bool // the committed offset was beyond the log end
 	toEnd     bool // offset was the log end
 	unasked   bool // the group had not fetched its offsets since the owner got the partition
+	isStart   bool // it was the owner's first position
 	leftover  bool // see mayBeLeftover
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
@@ -34,7 +35,7 @@ func (a *account) firstUncovered(log Log) int64 {
 }
 
 // checkPosition looks for skipped records below the offset at which a reader starts or jumps to.
-func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) {
+func (a *account) checkPosition(r *reader, offset int64, isStart bool, log Log, out *Outcome) {
 	a.resume(r.period.member, offset)
 	a.resuming = ""
 	a.explainPosition(r, offset, log)
@@ -45,7 +46,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 			gaps = gaps.minus(old.records)
 		}
 	}
-	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit, change: a.causes.change}
+	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit, change: a.causes.change, isStart: isStart}
 	s.beyondEnd, s.toEnd = a.committed > log.Bounds().To, offset == log.Bounds().To
 	s.leftover, s.unasked = r.mayBeLeftover(), a.offsetsFetched.Load() <= r.period.since.Seq
 	for _, gap := range gaps {
@@ -136,7 +137,7 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 			committed = s.change.String()
 		}
 		f.Uncertain, f.BySeek = false, s.toEnd && s.unasked
-		f.AtLatest = s.toEnd && !s.unasked && s.stale <= 0 && s.committed < 0
+		f.AtLatest = s.toEnd && s.isStart && !s.unasked && s.stale <= 0 && s.committed < 0
 		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
 			a.label(), s.offset, count, certain, committed)
 	}

@@ -70,3 +70,18 @@ func (g *Group) takeFromAbsent(m *member, partitions []*partition, at time.Time)
 	}
 	g.recordRevocation(m, partitions, at, cause)
 }
+
+// AssignsToNobody reports whether the group is stable, and has a partition in no member's assignment.
+func (g *Group) AssignsToNobody(tp TopicPartition) bool {
+	if !g.comparison.stable || g.Owner(tp) != nil {
+		return false
+	}
+	if !g.consumer { // a member owns its part only when it has synced
+		for _, assigned := range g.env.Plan(g.id) {
+			if slices.Contains(assigned[tp.Topic], tp.Partition) {
+				return false
+			}
+		}
+	}
+	return true
+}
