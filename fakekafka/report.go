@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // callSite returns the file and line that have called its caller, or "" if the test is not in Go.
@@ -51,7 +51,8 @@ func (k *Cluster) reportError(call string, err error) error {
 	if err == nil {
 		return nil
 	}
-	err = wait.WithCauses(fmt.Errorf("fakekafka: %s: %w", call, cmp.Or(k.endedError(), err)), nil, nil)
+	err = cmp.Or(k.endedError(), err)
+	err = &callError{textfmt.Shorten(fmt.Sprintf("fakekafka: %s: %v", call, err)), err}
 	if k.tb != nil {
 		k.tb.Helper()
 		k.fail(err)
@@ -89,3 +90,12 @@ func (k *Cluster) fail(err error) {
 	}()
 	k.tb.Error(err)
 }
+
+// callError is the error of a failed call. Its text may be shortened.
+type callError struct {
+	text  string
+	cause error
+}
+
+func (e *callError) Error() string { return e.text }
+func (e *callError) Unwrap() error { return e.cause }
