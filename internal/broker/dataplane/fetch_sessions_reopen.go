@@ -120,8 +120,9 @@ func (e *Evictions) dropReplaced(h *Handler, open, refused []sessionUse) {
 
 // replacedBy returns the index of the eviction that a new session replaces, or -1. Clients may share an
 // ID, so that is the one of the same connection, or else the one with the most partitions in common.
+// One of the same broker goes first, because the new session may also have the partitions of a former leader.
 func (e *Evictions) replacedBy(h *Handler, s sessionUse) int {
-	best, maxCommon := -1, 0
+	best, bestScore := -1, 0
 	for i, v := range e.pending {
 		if v.ClientID != s.ClientID {
 			continue
@@ -130,9 +131,12 @@ func (e *Evictions) replacedBy(h *Handler, s sessionUse) int {
 		if n > 0 && v.conn.Done == s.conn.Done {
 			return i
 		}
+		if n > 0 && v.Broker == s.Broker {
+			n += len(s.Partitions)
+		}
 		// A client keeps its connection to a broker for as long as it reads from that broker.
-		if n > maxCommon && (v.Broker != s.Broker || len(h.wantedPartitions(v.sessionUse)) == 0) {
-			best, maxCommon = i, n
+		if n > bestScore && (v.Broker != s.Broker || len(h.wantedPartitions(v.sessionUse)) == 0) {
+			best, bestScore = i, n
 		}
 	}
 	return best
