@@ -21,8 +21,8 @@ func (s *Member) nextConsumer() kmsg.Request {
 	case phaseOut:
 		s.notified, s.reportOwned = false, false
 		if s.mustLeave {
-			leave := s.consumerHeartbeat(false)
-			leave.(*kmsg.ConsumerGroupHeartbeatRequest).MemberEpoch = leaveEpoch
+			leave := s.leaveRequest(false)
+			s.fill(leave)
 			return leave
 		}
 		return s.consumerHeartbeat(true)
