@@ -115,7 +115,7 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 // from the client in a rebalance, or is now fetched by that client from another broker.
 //
 // It also passes for a client that no longer needs the broker: each partition of its session was deleted,
-// has gone to another member of its group, or is fetched from another broker. A client that has closed or
+// is no longer assigned to its member, or is fetched from another broker. A client that has closed or
 // has left its group since the eviction fails the wait.
 //
 // It fails at once if no session was evicted, as with clients that use none.

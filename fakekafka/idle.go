@@ -91,7 +91,8 @@ func busyOrUnread(c *progress.Checker) []string {
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
 //   - No response is on its way under [Broker.Latency] or [Broker.Bandwidth], except those that an idle
-//     client keeps asking for: a heartbeat's, an empty fetch's, and that of a repeated commit.
+//     client keeps asking for: a heartbeat's, an empty fetch's, and that of a commit or a metadata request
+//     that succeeds and repeats the previous one.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.
 //   - A group without members has a lag of 0 if one of its processes has finished by itself. Call
 //     [App.AwaitExit] first if that is expected. A stop or a crash of that process also exempts it.

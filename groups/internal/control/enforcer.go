@@ -48,7 +48,7 @@ func (e *Enforcer) AlignsSessions(group string) bool {
 func (e *Enforcer) HasExactCommitEpochs() bool { return groupcontrol.HasExactCommitEpochs(e.store) }
 
 // MayRejoin reports whether a known member may join again whatever its epoch. A member that the test has
-// fenced always may, because Fence promises that.
+// fenced may until one of its heartbeats is accepted, because Fence promises a rejoin.
 func (e *Enforcer) MayRejoin(group, member string) bool {
 	return !groupcontrol.ChecksJoinEpochs(e.store) || e.IsFenced(group, member)
 }
