@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -43,8 +44,9 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 	for i := range records {
 		r := &records[i]
 		headers := r.logHeaders()
-		if r.Key, err = encoder.Encode(t.name, schemas.Key, "", r.Key, headers); err == nil {
-			r.Value, err = encoder.Encode(t.name, schemas.Value, "", r.Value, headers)
+		isJSON := r.rules != nil && r.rules.Mode == match.JSONEqual
+		if r.Key, err = encoder.Encode(t.name, schemas.Key, "", schemas.Input{Text: r.Key}, headers); err == nil {
+			r.Value, err = encoder.Encode(t.name, schemas.Value, "", schemas.Input{Text: r.Value, IsJSON: isJSON}, headers)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("record %d: %w", i+1, err)

@@ -67,12 +67,12 @@ func (c *codec) unframe(data, header []byte) (id int, payload []byte, err error)
 
 var selectorParts = regexp.MustCompile(`(?s)^(.*?)(?:@(\d{1,9}))?(?:#([\w.]+))?$`)
 
-func (c *codec) Encode(selector string, text []byte, limit int) ([]byte, error) {
+func (c *codec) Encode(selector string, in schemas.Input, limit int) ([]byte, error) {
 	encode, err := c.Resolve(selector)
 	if err != nil {
 		return nil, err
 	}
-	return encode(text, limit)
+	return encode(in, limit)
 }
 
 func (c *codec) Resolve(selector string) (schemas.EncodeFunc, error) {
@@ -84,16 +84,22 @@ func (c *codec) Resolve(selector string) (schemas.EncodeFunc, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(text []byte, limit int) ([]byte, error) {
-		return encodeFramed(&e, schema, message, text, limit)
+	return func(in schemas.Input, limit int) ([]byte, error) {
+		return encodeFramed(&e, schema, message, in, limit)
 	}, nil
 }
 
-// encodeFramed converts text to the wire format of one version of a subject.
-func encodeFramed(e *store.Entry, schema format.Schema, message string, text []byte, limit int) ([]byte, error) {
-	payload, err := schema.Encode(text, message, limit)
+// encodeFramed converts a key or a value to the wire format of one version of a subject.
+func encodeFramed(e *store.Entry, schema format.Schema, message string, in schemas.Input, limit int) ([]byte, error) {
+	payload, err := schema.Encode(in.Text, message, limit)
 	if err != nil && !errors.Is(err, format.ErrTooLarge) {
-		payload, err = encodeAsString(schema, message, text, limit, err)
+		switch asString, stringErr := encodeAsString(schema, message, in.Text, limit); {
+		case stringErr != nil && !errors.Is(stringErr, format.ErrTooLarge):
+		case isDocument(in, schema):
+			err = fmt.Errorf("%w; to write it as a string, put it in quotes", err)
+		default:
+			payload, err = asString, stringErr
+		}
 	}
 	if errors.Is(err, format.ErrTooLarge) || len(payload) > limit {
 		return nil, schemas.ErrTooLarge
@@ -105,18 +111,20 @@ func encodeFramed(e *store.Entry, schema format.Schema, message string, text []b
 	return append(binary.BigEndian.AppendUint32(framed, uint32(e.ID)), payload...), nil
 }
 
-// encodeAsString encodes text that does not fit as JSON, if it fits as the content of a string.
-// Otherwise it returns asJSON, the error of the first attempt.
-func encodeAsString(schema format.Schema, message string, text []byte, limit int, asJSON error) ([]byte, error) {
-	if !mayBeString(text, schema) {
-		return nil, asJSON
+// encodeAsString encodes text as the content of a string.
+func encodeAsString(schema format.Schema, message string, text []byte, limit int) ([]byte, error) {
+	if !utf8.Valid(text) {
+		return nil, errors.New("the text is not UTF-8")
 	}
 	quoted, _ := json.Marshal(string(text))
-	payload, err := schema.Encode(quoted, message, limit)
-	if err != nil && !errors.Is(err, format.ErrTooLarge) {
-		return nil, asJSON
-	}
-	return payload, err
+	return schema.Encode(quoted, message, limit)
+}
+
+// isDocument reports whether input is meant as JSON. Text that looks like JSON is a document, perhaps a
+// faulty one, unless the schema has only strings.
+func isDocument(in schemas.Input, schema format.Schema) bool {
+	looksLikeJSON := isContainer(in.Text) || json.Valid(in.Text)
+	return in.IsJSON || (looksLikeJSON && !hasOnlyStrings(schema))
 }
 
 func isContainer(text []byte) bool {
@@ -124,15 +132,9 @@ func isContainer(text []byte) bool {
 	return len(text) > 0 && (text[0] == '{' || text[0] == '[')
 }
 
-// mayBeString reports whether text that does not fit as JSON may be the content of a string. An
-// object or array is a faulty document, unless the schema is nothing but a string.
-func mayBeString(text []byte, schema format.Schema) bool {
-	if !isContainer(text) {
-		return utf8.Valid(text)
-	}
-	var top struct{ Type any }
-	_ = json.Unmarshal([]byte(schema.Canonical()), &top) // Protobuf has no strings at the top
-	return utf8.Valid(text) && (schema.Canonical() == `"string"` || top.Type == "string")
+func hasOnlyStrings(schema format.Schema) bool {
+	textual, ok := schema.(format.Textual)
+	return ok && textual.HasOnlyStrings()
 }
 
 // choose resolves SUBJECT[@VERSION][#MESSAGE]. A subject that has the whole text as its name wins.

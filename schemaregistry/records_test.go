@@ -3,6 +3,7 @@ package schemaregistry_test
 import (
 	"bytes"
 	"crypto/md5"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -255,6 +256,51 @@ func TestAFaultyDocumentIsNotWrittenAsAString(t *testing.T) {
 		for subject, accepted := range map[string]bool{"untyped": false, "union": false, "string": true} {
 			_, err := registry.Encode(subject, document)
 			require.Equal(t, accepted, err == nil, "%s %s: %v", subject, document, err)
+		}
+	}
+}
+
+func TestJSONThatDoesNotFitIsNoString(t *testing.T) {
+	t.Parallel()
+	const optional = `{"oneOf":[{"type":"null"},{"$ref":"#/definitions/s"}],"definitions":{"s":{"type":"string","minLength":1}}}`
+	for _, c := range []struct {
+		kind, schema, json string
+		isText             bool // the schema has only strings, so text that looks like JSON is one
+	}{
+		{"JSON", `{"maximum":3}`, `3.5`, false},
+		{"JSON", `{"type":["integer","string"]}`, `1.5`, false},
+		{"JSON", `{"enum":["true",1]}`, `true`, false},
+		{"JSON", `{"type":"string"}`, `{"a":1}`, true},
+		{"JSON", `{"enum":["1","2"]}`, `1`, true},
+		{"JSON", optional, `12`, true},
+		{"AVRO", `["int","string"]`, `1.5`, false},
+		{"AVRO", `"string"`, `[1]`, true},
+		{"AVRO", `["null","string"]`, `12`, true},
+	} {
+		k, err := fk.New(fk.Topic("t", 1))
+		require.NoError(t, err)
+		t.Cleanup(k.Close)
+		registry, err := schemaregistry.New(k)
+		require.NoError(t, err)
+		mustRegister(t, registry, "t-key", c.kind, c.schema)
+		mustRegister(t, registry, "t-value", c.kind, c.schema)
+		topic := registry.Attach(k.Topic("t"))
+		for _, err := range []error{
+			topic.Produce(fk.JSON(c.json)),
+			topic.Load(strings.NewReader(`{"value":` + c.json + `}`)),
+			topic.Load(strings.NewReader(`{"value":null,"key":` + c.json + `}`)),
+			topic.LoadFormat("events").Load(strings.NewReader(`[` + c.json + `]`)),
+		} {
+			require.Regexp(t, "does not fit .*; to write it as a string, put it in quotes", err, c.schema)
+		}
+		require.Empty(t, topic.Records())
+
+		quoted := strconv.Quote(c.json)
+		require.Equal(t, c.isText, topic.Produce(fk.KV(c.json, c.json)) == nil, c.schema)
+		require.Equal(t, c.isText, topic.Load(strings.NewReader(`{"value":`+quoted+`}`)) == nil, c.schema)
+		require.NoError(t, topic.Produce(fk.JSON(quoted)), c.schema)
+		for range topic.Records() {
+			topic.RequireRecords(t, fk.InOrder(fk.JSON(quoted)))
 		}
 	}
 }

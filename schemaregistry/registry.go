@@ -159,7 +159,7 @@ func (r *Registry) Attach(topic *fakekafka.TopicHandle) *fakekafka.TopicHandle {
 // "orders-value@1#Refund". The defaults are the latest version and the first message.
 func (r *Registry) Encode(subject, document string) ([]byte, error) {
 	r.mark.Helper()
-	data, err := (&codec{r}).Encode(subject, []byte(document), format.NoLimit)
+	data, err := (&codec{r}).Encode(subject, schemas.Input{Text: []byte(document)}, format.NoLimit)
 	return data, r.report(fmt.Sprintf("Encode(%q)", subject), err)
 }
 

@@ -102,8 +102,8 @@ func (s *speller) Check(text []byte, subset bool) error {
 // written returns the comparable form of the record that text would become, or nil.
 func (s *speller) written(text []byte) (_ []byte, asString bool) {
 	payload, err := s.schema.Encode(text, s.message(), format.NoLimit)
-	if err != nil && (s.decoded.IsString() || !isContainer(text)) {
-		payload, err = encodeAsString(s.schema, s.message(), text, format.NoLimit, err)
+	if err != nil && (!isContainer(text) || (s.decoded.IsString() && hasOnlyStrings(s.schema))) {
+		payload, err = encodeAsString(s.schema, s.message(), text, format.NoLimit)
 		asString = err == nil
 	}
 	if err != nil {

@@ -248,11 +248,11 @@ func TestSpellingsOfAScalarKeyMatch(t *testing.T) {
 	topic.RequireRecords(t, fk.PerKey(fk.KV("1772359200000", "1"), fk.KV(at, "2")))
 }
 
-func TestADocumentThatBecomesAStringMatchesIt(t *testing.T) {
+func TestADocumentMatchesAStringWithItsText(t *testing.T) {
 	t.Parallel()
 	for kind, schema := range map[string]string{"AVRO": `"string"`, "JSON": `{"type":"string"}`} {
-		written := fk.JSON(`{"a":1}`).WithKey("k")
-		checkMatching(t, attach(t, "value", kind, schema), written, []fk.Record{written}, []fk.Record{fk.JSON(`{"a":2}`).WithKey("k")})
+		written, same := fk.KV("k", `{"a":1}`), fk.JSON(`{"a":1}`).WithKey("k")
+		checkMatching(t, attach(t, "value", kind, schema), written, []fk.Record{same}, []fk.Record{fk.JSON(`{"a":2}`).WithKey("k")})
 	}
 }
 

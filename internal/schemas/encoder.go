@@ -75,8 +75,8 @@ type Encoder struct {
 // Encode returns a key or a value in the wire format. Without a selector it uses the topic's
 // subject. It does not change null, data that is already in the wire format, or a part that has no
 // subject.
-func (e Encoder) Encode(topic string, part Part, selector string, data []byte, headers []partitionlog.Header) ([]byte, error) {
-	switch {
+func (e Encoder) Encode(topic string, part Part, selector string, in Input, headers []partitionlog.Header) ([]byte, error) {
+	switch data := in.Text; {
 	case data == nil:
 		return nil, nil
 	case selector != "" && e.Registry == nil:
@@ -92,7 +92,7 @@ func (e Encoder) Encode(topic string, part Part, selector string, data []byte, h
 	default:
 		return data, nil
 	}
-	encoded, err := e.Registry.Encode(selector, data, cmp.Or(e.MaxMessageBytes, math.MaxInt))
+	encoded, err := e.Registry.Encode(selector, in, cmp.Or(e.MaxMessageBytes, math.MaxInt))
 	if errors.Is(err, ErrTooLarge) {
 		return nil, fmt.Errorf("the topic rejects the record: its encoded %s is %w; max.message.bytes is %d", part, err, e.MaxMessageBytes)
 	}

@@ -25,7 +25,7 @@ func (p pinned) Has(subject string) bool {
 	return has
 }
 
-func (p pinned) Encode(selector string, text []byte, limit int) (_ []byte, err error) {
+func (p pinned) Encode(selector string, in Input, limit int) (_ []byte, err error) {
 	encode := p.encoders[selector]
 	if encode == nil {
 		if encode, err = p.Resolve(selector); err != nil {
@@ -33,5 +33,5 @@ func (p pinned) Encode(selector string, text []byte, limit int) (_ []byte, err e
 		}
 		p.encoders[selector] = encode
 	}
-	return encode(text, limit)
+	return encode(in, limit)
 }

@@ -26,10 +26,9 @@ const URLVariable = "SCHEMA_REGISTRY_URL"
 type Registry interface {
 	// Decode decodes a key or a value. It returns nil if the data is not in the wire format.
 	Decode(part Part, data []byte, headers []partitionlog.Header) *Decoded
-	// Encode converts JSON to the wire format. The selector is SUBJECT[@VERSION][#MESSAGE]. Text
-	// that does not fit the schema as JSON is tried as a string. A result beyond the limit, in
-	// bytes without the prefix, gives [ErrTooLarge].
-	Encode(selector string, text []byte, limit int) ([]byte, error)
+	// Encode converts a key or a value to the wire format. The selector is SUBJECT[@VERSION][#MESSAGE].
+	// A result beyond the limit, in bytes without the prefix, gives [ErrTooLarge].
+	Encode(selector string, in Input, limit int) ([]byte, error)
 	// Resolve returns Encode for the schema that a selector names now.
 	Resolve(selector string) (EncodeFunc, error)
 	// Has reports whether a subject has a version that is not deleted.
@@ -43,7 +42,14 @@ type Registry interface {
 }
 
 // EncodeFunc is [Registry.Encode] for one schema.
-type EncodeFunc func(text []byte, limit int) ([]byte, error)
+type EncodeFunc func(in Input, limit int) ([]byte, error)
+
+// Input is a key or a value to encode.
+type Input struct {
+	Text []byte // nil for null
+	// IsJSON is set if the user gave it as JSON. Other text may also be a string without its quotes.
+	IsJSON bool
+}
 
 // ErrTooLarge is the error for a key or a value that exceeds the limit of [Registry.Encode].
 var ErrTooLarge = errors.New("too large")

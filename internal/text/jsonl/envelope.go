@@ -127,11 +127,11 @@ func (r *Reader) set(record *Record, f field) (err error) {
 	switch f.name {
 	case "key", "key_base64":
 		record.Key, err = f.bytes()
-		record.KeyForm.Binary = f.name == "key_base64"
+		record.KeyForm.Binary, record.KeyForm.IsJSON = f.name == "key_base64", isDocument(f.value)
 		r.checkText(f, record.Key)
 	case "value", "value_base64", "payload":
 		record.Value, err = f.bytes()
-		record.ValueForm.Binary = f.name == "value_base64"
+		record.ValueForm.Binary, record.ValueForm.IsJSON = f.name == "value_base64", isDocument(f.value)
 		r.checkText(f, record.Value)
 	case "key_schema":
 		record.KeyForm.Schema, err = parseString(f.value)

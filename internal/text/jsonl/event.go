@@ -91,7 +91,7 @@ func (r *Reader) event(value []byte, fields []field) (record Record, err error) 
 	case r.scanner.arrays > 1 && r.scanner.arrayLine > 0:
 		r.warn(warnArrays, `the input has several arrays, and each element is loaded as a record; to load an array as one value, write {"value": [...]}`)
 	}
-	record.Value = content(value)
+	record.Value, record.ValueForm.IsJSON = content(value), isDocument(value)
 	r.checkText(field{name: "value"}, record.Value)
 	if format.KeyField != "" {
 		key := lookUp(fields, format.KeyField)

@@ -132,6 +132,9 @@ func content(value []byte) []byte {
 	return out
 }
 
+// isDocument reports whether the content of a value is JSON. That of a string is its text.
+func isDocument(value []byte) bool { return value[0] != '"' && value[0] != 'n' }
+
 // unquote returns a copy of a string's text with its escapes resolved.
 func unquote(quoted []byte) []byte {
 	text := quoted[1 : len(quoted)-1]

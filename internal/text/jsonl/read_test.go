@@ -37,6 +37,8 @@ func readAll(t *testing.T, text, words string) (records []Record, warnings []str
 	return records, warnings, err
 }
 
+var asJSON = Form{IsJSON: true}
+
 func TestLayouts(t *testing.T) {
 	const a, b = `{"key":"a","value":{"s":"} \"[","n":[1,{"m":2}]}}`, `{"value":"b\\"}`
 	indent := func(text string) string {
@@ -65,7 +67,7 @@ func TestLayouts(t *testing.T) {
 		require.Empty(t, warnings, name)
 		element := map[string]int{"array": 2}[name]
 		require.Equal(t, []Record{
-			{Key: []byte("a"), Value: []byte(`{"s":"} \"[","n":[1,{"m":2}]}`), Line: c.lines[0]},
+			{Key: []byte("a"), Value: []byte(`{"s":"} \"[","n":[1,{"m":2}]}`), ValueForm: asJSON, Line: c.lines[0]},
 			{Value: []byte(`b\`), Line: c.lines[1], Element: element},
 		}, records, name)
 	}
@@ -179,14 +181,16 @@ func TestEvents(t *testing.T) {
 	records, _, err := readAll(t, `[{"user": {"id": 7}, "value": 1}, {"user.id": "ada"}, {"user": {"id": null}}]`, "key:user.id")
 	require.NoError(t, err)
 	require.Equal(t, []Record{
-		{Key: []byte("7"), Value: []byte(`{"user":{"id":7},"value":1}`), Line: 1},
-		{Key: []byte("ada"), Value: []byte(`{"user.id":"ada"}`), Line: 1, Element: 2},
-		{Value: []byte(`{"user":{"id":null}}`), Line: 1, Element: 3},
+		{Key: []byte("7"), Value: []byte(`{"user":{"id":7},"value":1}`), ValueForm: asJSON, Line: 1},
+		{Key: []byte("ada"), Value: []byte(`{"user.id":"ada"}`), ValueForm: asJSON, Line: 1, Element: 2},
+		{Value: []byte(`{"user":{"id":null}}`), ValueForm: asJSON, Line: 1, Element: 3},
 	}, records)
 
 	records, warnings, err := readAll(t, "\"a\"\n[[1, 2]]\n[3]\nnull", "events")
 	require.NoError(t, err)
-	require.Equal(t, []Record{{Value: []byte("a"), Line: 1}, {Value: []byte("[1,2]"), Line: 2}, {Value: []byte("3"), Line: 3}, {Line: 4}}, records)
+	require.Equal(t, []Record{
+		{Value: []byte("a"), Line: 1}, {Value: []byte("[1,2]"), ValueForm: asJSON, Line: 2}, {Value: []byte("3"), ValueForm: asJSON, Line: 3}, {Line: 4},
+	}, records)
 	require.Len(t, warnings, 1)
 	require.Contains(t, warnings[0], "line 3: the input has several arrays")
 }

@@ -33,6 +33,7 @@ type Record struct {
 // Form says how a schema registry encodes a key or a value.
 type Form struct {
 	Binary bool   // it was given in base64, so it is never encoded
+	IsJSON bool   // it was given as JSON other than a string, so it is never encoded as a string
 	Schema string // SUBJECT[@VERSION][#MESSAGE], or empty for the topic's subject
 	// Decoded is set if an export has decoded it from the wire format. Unless a registry encodes it
 	// again, consumers cannot read it.
@@ -47,10 +48,10 @@ func (r *Record) Encode(topic string, e schemas.Encoder) (err error) {
 		return fmt.Errorf("the topic rejects the record: its %d headers are too large; max.message.bytes is %d", len(r.Headers), e.MaxMessageBytes)
 	}
 	if !r.KeyForm.Binary {
-		r.Key, err = e.Encode(topic, schemas.Key, r.KeyForm.Schema, r.Key, r.Headers)
+		r.Key, err = e.Encode(topic, schemas.Key, r.KeyForm.Schema, schemas.Input{Text: r.Key, IsJSON: r.KeyForm.IsJSON}, r.Headers)
 	}
 	if !r.ValueForm.Binary && err == nil {
-		r.Value, err = e.Encode(topic, schemas.Value, r.ValueForm.Schema, r.Value, r.Headers)
+		r.Value, err = e.Encode(topic, schemas.Value, r.ValueForm.Schema, schemas.Input{Text: r.Value, IsJSON: r.ValueForm.IsJSON}, r.Headers)
 	}
 	return err
 }
@@ -64,19 +65,21 @@ type pair struct {
 }
 
 func pairOf(key, value []byte) (p pair) {
-	p.Key, p.KeyBase64 = textOrBinary(key, false)
-	p.Value, p.ValueBase64 = textOrBinary(value, false)
+	p.Key, p.KeyBase64 = textOrBinary(key, Form{})
+	p.Value, p.ValueBase64 = textOrBinary(value, Form{})
 	return p
 }
 
-func textOrBinary(v []byte, isBinary bool) (text, binary any) {
+func textOrBinary(v []byte, form Form) (text, binary any) {
 	switch {
 	case v == nil:
 		return json.RawMessage("null"), nil
-	case !isBinary && utf8.Valid(v):
-		return string(v), nil
+	case form.Binary || !utf8.Valid(v):
+		return nil, v
+	case form.IsJSON:
+		return json.RawMessage(v), nil
 	}
-	return nil, v
+	return string(v), nil
 }
 
 // MarshalJSON returns the record's line, without a line break.
@@ -90,8 +93,8 @@ func (r Record) MarshalJSON() ([]byte, error) {
 		ValueSchema string `json:"value_schema,omitempty"`
 		Headers     []pair `json:"headers,omitempty"`
 	}{Partition: r.Partition, Offset: r.Offset, KeySchema: r.KeyForm.Schema, ValueSchema: r.ValueForm.Schema}
-	line.Key, line.KeyBase64 = textOrBinary(r.Key, r.KeyForm.Binary)
-	line.Value, line.ValueBase64 = textOrBinary(r.Value, r.ValueForm.Binary)
+	line.Key, line.KeyBase64 = textOrBinary(r.Key, r.KeyForm)
+	line.Value, line.ValueBase64 = textOrBinary(r.Value, r.ValueForm)
 	switch t := r.Timestamp.UTC(); {
 	case t.IsZero():
 	case t.Year() < 1970 || t.Year() > 9999:

@@ -82,6 +82,9 @@ func appendForm(b []byte, f Form) []byte {
 	if f.Decoded {
 		bits |= 2
 	}
+	if f.IsJSON {
+		bits |= 4
+	}
 	return appendData(binary.AppendVarint(b, bits), []byte(f.Schema))
 }
 
@@ -148,5 +151,5 @@ func (c *Cursor) data() (data []byte) {
 
 func (c *Cursor) form() Form {
 	bits := c.number()
-	return Form{Binary: bits&1 != 0, Decoded: bits&2 != 0, Schema: string(c.data())}
+	return Form{Binary: bits&1 != 0, Decoded: bits&2 != 0, IsJSON: bits&4 != 0, Schema: string(c.data())}
 }

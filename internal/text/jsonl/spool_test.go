@@ -14,7 +14,7 @@ func TestSpoolReturnsItsRecords(t *testing.T) {
 		{Line: 1},
 		{Line: 300, Element: 2, Key: []byte{}, Value: []byte{}, Partition: new(int32(0)), Timestamp: time.UnixMilli(-1)},
 		{Line: 301, Value: bytes.Repeat([]byte("x"), maxChunk+1), ValueForm: Form{Binary: true}},
-		{Line: 302, Key: []byte("k"), KeyForm: Form{Schema: "s@1", Decoded: true}, Headers: []Header{{Key: "a"}, {Value: []byte{}}, {Key: "b", Value: []byte("c")}}},
+		{Line: 302, Key: []byte("k"), KeyForm: Form{Schema: "s@1", Decoded: true, IsJSON: true}, Headers: []Header{{Key: "a"}, {Value: []byte{}}, {Key: "b", Value: []byte("c")}}},
 	}
 	var s Spool
 	for i := range records {

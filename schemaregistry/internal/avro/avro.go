@@ -2,8 +2,10 @@ package avro
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
 // Language is Avro.
@@ -116,4 +118,14 @@ func (s *schema) Identity() string {
 // it that has generated its classes from several files. It defines each name once, at its first use.
 func (s *schema) Inlined() string {
 	return printType(s.root, canonicalForm, func(*node) bool { return true })
+}
+
+func (s *schema) HasOnlyStrings() bool {
+	types := s.root.branches
+	if s.root.kind != "union" {
+		types = []*node{s.root}
+	}
+	return !slices.ContainsFunc(types, func(n *node) bool {
+		return slices.ContainsFunc([]jsontree.Kind{jsontree.Bool, jsontree.Number, jsontree.Array, jsontree.Object}, n.accepts)
+	})
 }

@@ -70,6 +70,12 @@ type Identifier interface {
 	Identity() string
 }
 
+// Textual is a [Schema] whose documents can be strings.
+type Textual interface {
+	// HasOnlyStrings reports whether the schema is known to allow nothing but strings and null.
+	HasOnlyStrings() bool
+}
+
 // Respeller is a [Schema] for which Encode accepts more spellings than Decode returns.
 type Respeller interface {
 	// Respell rewrites a JSON document in the spelling that Decode uses for a payload's type. The

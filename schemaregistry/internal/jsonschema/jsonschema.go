@@ -121,6 +121,11 @@ func (s *schema) Validate(bool) error {
 	return err
 }
 
+func (s *schema) HasOnlyStrings() bool {
+	root, _ := s.tree()
+	return root.hasOnlyStrings(map[*node]bool{})
+}
+
 // Decode does not validate the payload against the schema, because most producers do not either.
 func (s *schema) Decode(payload []byte) ([]byte, error) {
 	if err := jsontree.Validate(string(payload), format.MaxDepth); err != nil {

@@ -1,6 +1,7 @@
 package jsonschema
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
@@ -73,6 +74,35 @@ func (n *node) followed() *node {
 		return n.inner
 	}
 	return n
+}
+
+// hasOnlyStrings reports whether n allows nothing but strings and null. known has the results so far,
+// because references can share a node or form a cycle.
+func (n *node) hasOnlyStrings(known map[*node]bool) (only bool) {
+	if only, ok := known[n]; ok {
+		return only
+	}
+	known[n] = false
+	isText := func(part *node) bool { return part.hasOnlyStrings(known) }
+	switch n.kind {
+	case "null", nothing:
+		only = true
+	case "string": // a keyword such as minLength has this kind too, but allows every other type
+		only = n.source.Get("type") != nil
+	case "enum", "const":
+		only = true
+		for _, v := range n.values {
+			only = only && (v.Kind == jsontree.String || v.Kind == jsontree.Null)
+		}
+	case "$ref":
+		only = isText(n.inner)
+	case "allOf":
+		only = slices.ContainsFunc(n.branches, isText)
+	case "anyOf", "oneOf":
+		only = !slices.ContainsFunc(n.branches, func(branch *node) bool { return !isText(branch) })
+	}
+	known[n] = only
+	return only
 }
 
 // String describes n in findings.

@@ -151,7 +151,7 @@ func encodedKey(topic string, e schemas.Encoder, r jsonl.Record) []byte {
 	if r.KeyForm.Binary {
 		return r.Key
 	}
-	key, _ := e.Encode(topic, schemas.Key, r.KeyForm.Schema, r.Key, r.Headers) // the load reports an error
+	key, _ := e.Encode(topic, schemas.Key, r.KeyForm.Schema, schemas.Input{Text: r.Key, IsJSON: r.KeyForm.IsJSON}, r.Headers) // the load reports an error
 	return key
 }
 
