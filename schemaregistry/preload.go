@@ -19,7 +19,7 @@ func (r *Registry) Register(subject, schemaType, schema string) (int, error) {
 	return e.ID, r.report(fmt.Sprintf("Register(%q)", subject), err)
 }
 
-// LoadFiles registers the schemas in .avsc, .proto and .json files. Each argument is a file, a
+// LoadFiles registers the schemas in .avsc, .avro, .proto and .json files. Each argument is a file, a
 // directory to search, or SUBJECT=FILE. By default, orders.avsc and orders-value.avsc have the
 // subject orders-value, and orders-key.avsc has the subject orders-key.
 //

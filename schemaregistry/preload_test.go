@@ -54,6 +54,23 @@ func TestLoadFilesConnectsReferences(t *testing.T) {
 	}
 }
 
+func TestAvroExtensionHoldsSchemasOrData(t *testing.T) {
+	t.Parallel()
+	dir := writeFiles(t, map[string]string{
+		"visits.avro": "\ufeff\r\n// generated\r\n" + orderV1, "names-key.AVRO": `"string"`,
+		"container.avro": "Obj\x01\x04\x16avro.schema" + orderV1, "record.avro": "\x06o-1", "empty.avro": "",
+	})
+	k, err := fk.New()
+	require.NoError(t, err)
+	t.Cleanup(k.Close)
+	registry, err := schemaregistry.New(k)
+	require.NoError(t, err)
+	require.NoError(t, registry.LoadFiles(dir))
+	require.NoError(t, registry.LoadFiles("named="+filepath.Join(dir, "visits.avro")))
+	newAPI(t, registry.URL()).ok("GET /subjects", "", `["named","names-key","visits-value"]`)
+	require.ErrorContains(t, registry.LoadFiles(filepath.Join(dir, "container.avro")), "container.avro: it has Avro data, not a schema")
+}
+
 func TestLoadFilesKeepsTheOrderOfVersions(t *testing.T) {
 	t.Parallel()
 	dir := writeFiles(t, map[string]string{"z.avsc": orderV1, "a.avsc": orderV2})
@@ -70,7 +87,9 @@ func TestLoadFilesErrors(t *testing.T) {
 		`both .*b\.avsc and .*c\.avsc`:      {"a.avsc": invoice, "b.avsc": money, "c.avsc": money},
 		`a\.json: .*money\.json.*no file`:   {"a.json": `{"$ref":"https://schemas.invalid/money.json"}`},
 		`refers to itself`:                  {"a.json": `{"items":{"$ref":"b.json"}}`, "b.json": `{"items":{"$ref":"a.json"}}`},
-		`has no \.avsc, \.proto or \.json`:  {"a.txt": ""},
+		`has no schema in a \.avsc, \.avro`: {"a.txt": ""},
+		`a\.avsc: .*line 1.*'\\t'`:          {"a.avsc": "{\"doc\": \"a\tb\"}"},
+		`b\.json: .*line 1.*'\\t'`:          {"b.json": "{\"title\": \"a\tb\"}"},
 		`a\.avsc: the text is not UTF-8`:    {"a.avsc": "\"\xe9\""},
 		`a\.avsc: the schema has more than`: {"a.avsc": strings.Repeat(" ", 2<<20)},
 	} {

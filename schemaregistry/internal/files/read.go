@@ -1,6 +1,7 @@
 package files
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,9 +17,26 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 
-var typeByExtension = map[string]string{".avsc": store.Avro, ".proto": store.Protobuf, ".json": store.JSON}
+var typeByExtension = map[string]string{".avsc": store.Avro, ".avro": store.Avro, ".proto": store.Protobuf, ".json": store.JSON}
+
+const extensions = ".avsc, .avro, .proto or .json"
 
 func typeOf(path string) string { return typeByExtension[strings.ToLower(filepath.Ext(path))] }
+
+// isAvroData reports whether a file ends in .avro and does not start like a schema. Avro's binary files
+// have that extension too.
+func isAvroData(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(path), ".avro") {
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return false // read reports it
+	}
+	defer f.Close()
+	start, _ := io.ReadAll(io.LimitReader(textfile.NewReader(f), 4<<10))
+	return bytes.IndexAny(bytes.TrimSpace(start), `{["/`) != 0
+}
 
 // expand returns the schema files in a directory and below it, except hidden ones.
 func expand(dir string) (paths []string, err error) {
@@ -28,13 +46,13 @@ func expand(dir string) (paths []string, err error) {
 			return err
 		case hidden && e.IsDir():
 			return fs.SkipDir
-		case !hidden && !e.IsDir() && typeOf(path) != "":
+		case !hidden && !e.IsDir() && typeOf(path) != "" && !isAvroData(filepath.Join(dir, path)):
 			paths = append(paths, filepath.Join(dir, path))
 		}
 		return nil
 	})
 	if err == nil && len(paths) == 0 {
-		err = errors.New("the directory has no .avsc, .proto or .json file")
+		err = errors.New("the directory has no schema in a " + extensions + " file")
 	}
 	return paths, err
 }
@@ -45,7 +63,9 @@ func read(path string) (store.Schema, error) {
 	if info, err := os.Stat(path); err != nil {
 		return schema, errors.Unwrap(err)
 	} else if !info.Mode().IsRegular() || schema.Type == "" {
-		return schema, errors.New("it is not a file whose name ends in .avsc, .proto or .json")
+		return schema, errors.New("it is not a file whose name ends in " + extensions)
+	} else if isAvroData(path) {
+		return schema, errors.New("it has Avro data, not a schema in JSON")
 	}
 	f, err := os.Open(path)
 	if err != nil {

@@ -57,7 +57,7 @@ func (f *Flags) registerRegistry(fs *flag.FlagSet) {
 		}
 		return nil
 	})
-	fs.Var((*List)(&r.Files), "schema", "register an .avsc, .proto or .json `file`, or all in a directory; SUBJECT=FILE sets the subject (default for orders.avsc: orders-value); repeatable")
+	fs.Var((*List)(&r.Files), "schema", "register an .avsc, .avro, .proto or .json `file`, or all in a directory; SUBJECT=FILE sets the subject (default for orders.avsc: orders-value); repeatable")
 	TextFlag(fs, &r.Compatibility, "schema-compatibility", "default compatibility `level`, such as NONE or FULL_TRANSITIVE (default BACKWARD)")
 	fs.BoolFunc("schema-allow-invalid-avro", "accept Avro schemas with an invalid default or namespace, as Confluent's registry did before 8.0.5", func(value string) error {
 		allow, err := strconv.ParseBool(value)
