@@ -102,6 +102,7 @@ func TestErrors(t *testing.T) {
 	for _, c := range []struct{ text, format, want string }{
 		{good + `{"value":` + "\n" + good + good, "", `line 2: invalid character '{' after object key:value pair on line 4`},
 		{good + "{\n\"key\": 1\n\"value\": 2\n}", "", "line 2: invalid character '\"' after object key:value pair on line 4"},
+		{good + "{\"value\":\"a\tb\"}\n", "", `line 2, byte 12: invalid character '\t' in string`},
 		{good + `{"value":x}`, "", "line 2, byte 10: invalid character 'x'"},
 		{good + `{"value":“x”}`, "", "line 2, byte 10: invalid character '“'"},
 		{good + "[\n" + good, "", "line 2: the input ends inside the array"},

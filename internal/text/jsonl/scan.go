@@ -253,7 +253,8 @@ func (f *framer) feed(data []byte) (n int, done bool) {
 // line is noticed only on a later one.
 func (s *scanner) syntaxError() error {
 	value, line := s.value, s.start
-	err := json.Unmarshal(bytes.TrimRight(value, " \t\r\n"), new(json.RawMessage))
+	// A line that ends within a string is incomplete. A tab there is the fault itself, so it stays.
+	err := json.Unmarshal(bytes.TrimRight(value, " \r\n"), new(json.RawMessage))
 	var syntax *json.SyntaxError
 	if !errors.As(err, &syntax) || s.element > 0 {
 		return s.invalid(fmt.Errorf("%w; %s", err, layoutAdvice))
