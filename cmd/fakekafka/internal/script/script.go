@@ -7,7 +7,6 @@
 package script
 
 import (
-	"errors"
 	"fmt"
 	"path"
 	"regexp"
@@ -33,8 +32,6 @@ const (
 	maxDepth    = 64
 	maxBrackets = 256 // that are open at once; the parser is slow beyond that
 )
-
-var errTooComplex = errors.New("it is too long or too deeply nested")
 
 // Call is one start of a program.
 type Call struct {
@@ -90,8 +87,14 @@ type reader struct {
 
 // enter reports whether the limits allow one more nested step. If so, the caller must call leave.
 func (r *reader) enter() bool {
-	if r.steps++; r.err == nil && (r.steps > maxSteps || r.depth >= maxDepth || r.expanded > maxExpandedBytes) {
-		r.err = errTooComplex
+	switch r.steps++; {
+	case r.err != nil:
+	case r.steps > maxSteps:
+		r.err = fmt.Errorf("it takes more than %d steps to read, which is the limit", maxSteps)
+	case r.depth >= maxDepth:
+		r.err = fmt.Errorf("its statements, functions and scripts are nested more than %d deep, which is the limit", maxDepth)
+	case r.expanded > maxExpandedBytes:
+		r.err = fmt.Errorf("its scripts and variables expand to more than %d MiB, which is the limit", maxExpandedBytes>>20)
 	}
 	if r.err != nil {
 		return false
@@ -250,7 +253,7 @@ func (r *reader) source(text string) {
 		return
 	}
 	if openBrackets(text) > maxBrackets {
-		r.err = errTooComplex
+		r.err = fmt.Errorf("its brackets are nested more than %d deep, which is the limit", maxBrackets)
 		return
 	}
 	text = bareKeys.ReplaceAllString(strings.TrimPrefix(text, textfile.BOM), `["$1"]=`)

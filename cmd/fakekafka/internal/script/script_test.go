@@ -98,12 +98,12 @@ func TestRead(t *testing.T) {
 func TestReadRejects(t *testing.T) {
 	for code, want := range map[string]string{
 		`mk "a`:                       "not valid shell code",
-		strings.Repeat("( ", 100_000): "too deeply nested",
-		`/self.sh`:                    "too deeply nested",
-		`f() { f; f; }; f`:            "too deeply nested",
-		`for a in {1..9999}; do for b in {1..9999}; do :; done; done`: "too long",
-		`a=x; for i in {1..99}; do a=$a$a; done`:                      "too long",
-		`a=x; for i in {1..99}; do a=${a//x/xxxxxxxxxxxxxxx}; done`:   "too long",
+		strings.Repeat("( ", 100_000): "more than 256 deep",
+		`/self.sh`:                    "more than 64 deep",
+		`f() { f; f; }; f`:            "more than 64 deep",
+		`for a in {1..9999}; do for b in {1..9999}; do :; done; done`: "more than 50000 steps",
+		`a=x; for i in {1..99}; do a=$a$a; done`:                      "more than 16 MiB",
+		`a=x; for i in {1..99}; do a=${a//x/xxxxxxxxxxxxxxx}; done`:   "more than 16 MiB",
 		strings.Repeat("#", MaxBytes+1):                               "larger than 256 KiB",
 	} {
 		_, err := callsOfMk(code)
