@@ -53,7 +53,8 @@ var obstacles = []obstacle{
 	{socket, []string{"database/sql", "github.com/jackc/", "github.com/lib/pq", "github.com/go-sql-driver/", "github.com/redis/", "go.mongodb.org/"},
 		"A database connection uses a real socket. Replace the database with an in-memory fake, or " + useTCP + "."},
 	{socket, []string{"net/http"}, "An HTTP client or server uses a real socket, even if it is idle. " +
-		"Call the handler directly or through a custom http.RoundTripper, connect both ends with net.Pipe, or " + useTCP + "."},
+		"Start the server with httptest.NewTestServer and call it through its Client method, which uses no socket. " +
+		"Otherwise call the handler through a custom http.RoundTripper, or " + useTCP + "."},
 	{socket, nil, "Kafka clients must dial with k.DialContext. Replace other sockets and pipes with net.Pipe or io.Pipe, " +
 		"open and serve them outside the bubble, or " + useTCP + "."},
 

@@ -3,6 +3,8 @@ package bubble
 import (
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -14,6 +16,8 @@ import (
 func TestAdviceOnBubbles(t *testing.T) {
 	t.Parallel()
 	socket, leftOpen, closed, foreign := echo(t, 0), echo(t, 0), echo(t, 0), make(chan int)
+	web := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(web.Close)
 	for advice, test := range map[string]func(t *testing.T, fixed bool){
 		"replace the mutex with a channel of capacity 1": func(_ *testing.T, fixed bool) {
 			var mu sync.Mutex
@@ -32,6 +36,18 @@ func TestAdviceOnBubbles(t *testing.T) {
 				t.Cleanup(func() { conn.Close() })
 			}
 			go io.Copy(io.Discard, conn)
+			time.Sleep(time.Second)
+		},
+		"httptest.NewTestServer": func(t *testing.T, fixed bool) {
+			client, url := &http.Client{Transport: new(http.Transport)}, web.URL
+			if fixed {
+				server := httptest.NewTestServer(t, http.NotFoundHandler())
+				client, url = server.Client(), server.URL
+			}
+			if response, err := client.Get(url); err == nil {
+				_, _ = io.Copy(io.Discard, response.Body) // the connection then stays open
+				response.Body.Close()
+			}
 			time.Sleep(time.Second)
 		},
 		"Create channels, contexts, timers and clients inside": func(_ *testing.T, fixed bool) {
