@@ -11,6 +11,9 @@ from fakekafka._values import Data, Headers, Seconds
 
 __tracebackhide__ = True
 
+# The limits of one request.
+_MAX_RECORDS, _MAX_BYTES = 100_000, 8 << 20
+
 type Expectation = Literal[
     "in_order", "per_key", "any_order", "at_least_once", "at_most_once"
 ]
@@ -69,6 +72,9 @@ class Topic:
         Bytes are stored unchanged, a string as UTF-8, None as null, and anything else
         as JSON. If the schema registry has a subject for the topic, it encodes every
         value but bytes.
+
+        More than 100,000 records or 8 MiB take several requests. After an error, the
+        records of the earlier requests remain, and the error says how many they are.
         """
         shared = {} if key is None else _values.field("key", key)
         if headers:
@@ -76,7 +82,16 @@ class Topic:
         if partition is not None:
             shared["partition"] = partition
         records = [shared | _values.field("value", value) for value in values]
-        self._api.call("POST", self._path + "/records", {"records": records})
+        produced = 0
+        for batch in _batches(records):
+            try:
+                self._api.call("POST", self._path + "/records", {"records": batch})
+            except (ValueError, LookupError, AssertionError) as error:
+                if not produced:
+                    raise
+                message = f"after the first {produced} values were produced: {error}"
+                raise type(error)(message) from None
+            produced += len(batch)
 
     def records(self) -> list[Record]:
         """Return all records, and mark none."""
@@ -126,6 +141,20 @@ class Topic:
             "POST", path, body, isolation=self._isolation, timeout=timeout
         )
         return [parse_record(record) for record in result.get("records", ())]
+
+
+def _batches(records: list[dict[str, object]]) -> list[list[dict[str, object]]]:
+    """Split records into as few requests as the limits of the HTTP API allow."""
+    batches: list[list[dict[str, object]]] = [[]]
+    room = empty = _MAX_BYTES - len('{"records":[]}') + len(",")
+    for record in records:
+        size = len(_values.to_json(record).encode()) + len(",")
+        if batches[-1] and (size > room or len(batches[-1]) == _MAX_RECORDS):
+            batches.append([])
+            room = empty
+        batches[-1].append(record)
+        room -= size
+    return batches
 
 
 def _expectation(expect: str, expected: tuple[Match | Data | None, ...]) -> object:

@@ -322,3 +322,21 @@ def test_compact(kafka: Broker) -> None:
     plain.create()
     with pytest.raises(AssertionError, match="is not compacted"):
         plain.compact()
+
+
+@pytest.mark.parametrize(("count", "padding"), [(100_001, 0), (40, 250_000)])
+def test_produce_splits_a_large_batch(kafka: Broker, count: int, padding: int) -> None:
+    values = [str(i) + "ö" * padding for i in range(count)]
+    orders = kafka.topic("orders")
+    orders.produce(*values)
+    assert [r.value for r in orders.records()] == [v.encode() for v in values]
+
+
+def test_an_error_counts_the_values_of_earlier_requests(kafka: Broker) -> None:
+    orders, large = kafka.topic("orders"), "v" * 1_000_000
+    with pytest.raises(TypeError):
+        orders.produce(*[large] * 9, {"value": object()})
+    assert orders.records() == []
+    with pytest.raises(ValueError, match=r"first 8 values were produced: record 2"):
+        orders.produce(*[large] * 9, large * 2)
+    assert len(orders.records()) == 8
