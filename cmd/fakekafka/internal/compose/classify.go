@@ -20,7 +20,6 @@ type launch struct {
 func (p *project) classify() error {
 	var guessed []*service
 	for _, s := range p.services {
-		s.readEnvironment()
 		s.image = parseImage(s.Image)
 		if s.image.role == other && s.hasBrokerVariables() {
 			guessed = append(guessed, s)
@@ -41,6 +40,9 @@ func (p *project) classify() error {
 		} else if s.role == brokerRole {
 			s.warn("its image is not known, so it is treated as a broker with only its KAFKA_ variables")
 		}
+	}
+	for _, s := range p.services { // now, because a hook does not decide its service's role
+		s.readHooks()
 	}
 	return p.commands.Err()
 }
@@ -118,21 +120,7 @@ func (s *service) seemsToStartBroker() bool {
 // readCommands collects the setup of all the service's commands, and returns the one that starts a
 // broker, or nil.
 func (s *service) readCommands() (started *launch) {
-	container := script.Container{Environ: s.environ(), Dir: s.WorkingDir, ReadFile: s.readFile, Budget: &s.project.commands}
-	isKafka := s.image.role == brokerRole
-	read := func(command []string) {
-		err := container.Read(command, func(c script.Call) {
-			if args, starts := s.startsBroker(c); starts {
-				started = &launch{args, c.Environ()}
-			} else {
-				s.readCall(c)
-			}
-		})
-		if s.setup.opaque = s.setup.opaque || err != nil; err != nil && (isKafka || len(s.setup.actions) > 0) {
-			s.setup.unreadScript = true
-			s.skip("cannot read its command: %v", err)
-		}
-	}
+	read := func(command []string) { started = cmp.Or(s.readCommand(command), started) }
 	s.setup.idler = s.idles(s.commandLine())
 	read(s.commandLine())
 	main := s.setup // the other commands do not decide what the container runs
@@ -147,12 +135,29 @@ func (s *service) readCommands() (started *launch) {
 			}
 		}
 	}
-	if check := s.HealthCheck; check != nil && len(check.Test) > 1 && isKafka { // some create a topic
+	if check := s.HealthCheck; check != nil && len(check.Test) > 1 && s.image.role == brokerRole { // some create a topic
 		if check.Test[0] == "CMD-SHELL" {
 			read([]string{"sh", "-c", check.Test[1]})
 		} else {
 			read(check.Test[1:])
 		}
+	}
+	return started
+}
+
+// readCommand collects the setup of one command, and returns the call in it that starts a broker, or nil.
+func (s *service) readCommand(command []string) (started *launch) {
+	container := script.Container{Environ: s.environ(), Dir: s.WorkingDir, ReadFile: s.readFile, Budget: &s.project.commands}
+	err := container.Read(command, func(c script.Call) {
+		if args, starts := s.startsBroker(c); starts {
+			started = &launch{args, c.Environ()}
+		} else {
+			s.readCall(c)
+		}
+	})
+	if s.setup.opaque = s.setup.opaque || err != nil; err != nil && (s.image.role == brokerRole || len(s.setup.actions) > 0) {
+		s.setup.unreadScript = true
+		s.skip("cannot read its command: %v", err)
 	}
 	return started
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
@@ -21,12 +20,6 @@ import (
 type environment struct {
 	values types.Mapping
 	err    error // values then lacks the variables of env_file
-}
-
-// readEnvironment sets the variables from environment and env_file.
-func (s *service) readEnvironment() {
-	e := s.project.environments[s.Name]
-	s.env, s.envErr = dockerimage.Variables(e.values), e.err
 }
 
 // environmentOf combines a service's environment and env_file.

@@ -69,6 +69,9 @@ func (s *service) ownTexts() []string {
 	for _, hook := range s.PostStart {
 		texts = append(texts, hook.Command...)
 	}
+	for _, hook := range s.hooks {
+		texts = append(texts, hook.ownTexts()...)
+	}
 	return texts
 }
 

@@ -80,6 +80,7 @@ func TestLimits(t *testing.T) {
 		"many expansions":          {commands, running("a=x; for b in {1..22}; do a=$$a$$a; done"), nil},
 		"loops and no variable":    {commands, "x-a: ${A:?}\n" + running("for a in {1..999}; do :; done"), nil},
 		"hooks with variables":     {commands, broker + "  a: {environment: [" + repeat(5000, "V%[1]d=v,") + "], post_start: [" + strings.Repeat("{command: [a]},", 1000) + "]}", nil},
+		"pre_start hooks":          {values, broker + "  a: {environment: [" + repeat(5000, "V%[1]d=v,") + "], pre_start: [" + strings.Repeat("{command: [a]},", 1000) + "]}", nil},
 		"many services":            {"1001 services; the limit is 1000", broker + repeat(1000, "  s%[1]d: {}\n"), nil},
 		"services of two files":    {"1201 services; the limit is 1000", "include: [a.yaml]\n" + broker + repeat(600, "  s%[1]d: {}\n"), []string{"a.yaml", "services:\n" + repeat(600, "  t%[1]d: {}\n")}},
 		"services of version 1":    {"1001 services; the limit is 1000", repeat(1001, "s%[1]d: {image: a}\n"), nil},

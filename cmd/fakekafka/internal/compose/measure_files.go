@@ -71,6 +71,9 @@ func (m *measurer) merge(s *scope, path string, documents []*document) error {
 				return fmt.Errorf("%s: service %s: %w", path, e.key, err)
 			}
 			s.size, s.services[e.key] = s.size.plus(inherited), s.services[e.key].plus(inherited).plus(m.sizes[e.value])
+			for range items(child(e.value, "pre_start")) { // the loader copies the service into each
+				again = again.plus(s.services[e.key])
+			}
 		}
 		again.values += min(d.resets, maxValues/cheapSteps) * (s.size.values / cheapSteps)
 		if err := m.spend(again); err != nil {

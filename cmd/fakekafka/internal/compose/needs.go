@@ -53,8 +53,11 @@ func (p *project) findDials() {
 		}
 	}
 	for _, s := range p.filter((*service).starts) {
-		text := strings.Join(slices.Concat(slices.Collect(maps.Values(s.env)), s.Entrypoint, s.Command), " ")
-		found := hostAndPort.FindAllString(strings.ToLower(text), -1)
+		var found []string
+		for _, c := range s.containers() {
+			text := strings.Join(slices.Concat(slices.Collect(maps.Values(c.env)), c.Entrypoint, c.Command), " ")
+			found = append(found, hostAndPort.FindAllString(strings.ToLower(text), -1)...)
+		}
 		slices.Sort(found)
 		for _, text := range slices.Compact(found) {
 			at := parseAddress(text)
@@ -116,6 +119,6 @@ func (p *project) warnOfNeeds() {
 func (g *group) leaveSetup() {
 	g.actions = slices.DeleteFunc(g.actions, func(a ownedAction) bool {
 		s := a.owner
-		return a.topic != nil && s.node == nil && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning() != "")
+		return a.topic != nil && !s.isServed() && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning() != "")
 	})
 }

@@ -103,9 +103,13 @@ func (p *project) warnOfUnreadSetup(groups []*group) {
 		}
 	}
 	for _, s := range p.filter(func(s *service) bool { return s.active && s.role == other && !beforeBrokers[s] }) {
-		if !s.setup.incomplete && len(s.setup.actions) == 0 && s.seemsToCreateTopics() {
-			s.skip("it probably creates topics, but its commands cannot be read; use -topic")
-		}
+		s.warnIfSetupIsUnread()
+	}
+}
+
+func (s *service) warnIfSetupIsUnread() {
+	if !s.setup.incomplete && len(s.setup.actions) == 0 && s.seemsToCreateTopics() {
+		s.skip("it probably creates topics, but its commands cannot be read; use -topic")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // project is the loaded files.
@@ -15,12 +16,11 @@ type project struct {
 	model          *types.Project
 	services       []*service // in the order of the files
 	byName         map[string]*service
-	environments   map[string]environment // by service
-	gaps           map[string]*gaps       // likewise
-	containers     bool                   // the remaining services will run in containers
-	keepsZooKeeper bool                   // one of them uses it
-	commands       script.Budget          // of all services
-	tempDir        string                 // "" until a file is needed
+	gaps           map[string]*gaps // by service
+	containers     bool             // the remaining services will run in containers
+	keepsZooKeeper bool             // one of them uses it
+	commands       script.Budget    // of all services
+	tempDir        string           // "" until a file is needed
 }
 
 func loadProject(o Options) (*project, error) {
@@ -62,7 +62,7 @@ func (l *loaded) bind(standIn string) (_ *project, err error) {
 	if err != nil {
 		return nil, withoutValues(err)
 	}
-	p := &project{model: model, byName: map[string]*service{}, environments: map[string]environment{}, gaps: map[string]*gaps{}}
+	p := &project{model: model, byName: map[string]*service{}, gaps: map[string]*gaps{}}
 	all, envFiles := model.AllServices(), budget{}
 	for _, name := range slices.Concat(l.order, slices.Sorted(maps.Keys(all))) {
 		config, ok := all[name]
@@ -80,14 +80,17 @@ func (l *loaded) bind(standIn string) (_ *project, err error) {
 		for _, c := range s.Secrets {
 			p.gaps[name].add(found["secrets"][c.Source])
 		}
-		e := l.variables.environmentOf(config, model.Environment, &envFiles)
-		if envFiles.err() != nil {
-			return nil, serviceError(s, "%v", e.err)
+		s.hooks = s.preStartHooks()
+		for _, c := range s.containers() {
+			e := l.variables.environmentOf(c.ServiceConfig, model.Environment, &envFiles)
+			if envFiles.err() != nil {
+				return nil, serviceError(s, "%v", e.err)
+			}
+			for variable, value := range e.values {
+				e.values[variable] = p.gaps[name].fillText(value)
+			}
+			c.env, c.envErr = dockerimage.Variables(e.values), e.err
 		}
-		for variable, value := range e.values {
-			e.values[variable] = p.gaps[name].fillText(value)
-		}
-		p.environments[name] = e
 	}
 	return p, nil
 }

@@ -29,6 +29,7 @@ type service struct {
 	project *project
 	active  bool // its profile is enabled, and its cluster is selected
 
+	hooks    []*service // see preStartHooks
 	env      dockerimage.Variables
 	envErr   error // env then lacks the variables of env_file
 	image    image
