@@ -2,6 +2,7 @@ package testcontainers_test
 
 import (
 	"context"
+	"crypto/tls"
 	"net/http"
 
 	"github.com/testcontainers/testcontainers-go"
@@ -12,12 +13,16 @@ import (
 
 //lint:file-ignore SA1019 The deprecated functions are part of the API.
 
-// Every exported name of testcontainers-go's modules kafka and redpanda v0.44.0, with its type.
+// Every exported name of testcontainers-go's modules kafka and redpanda v0.45.0, with its type.
 var (
 	_ func(context.Context, string, ...option) (*kafka.KafkaContainer, error) = kafka.Run
 	_ func(context.Context, ...option) (*kafka.KafkaContainer, error)         = kafka.RunContainer
 	_ func(string) testcontainers.CustomizeRequestOption                      = kafka.WithClusterID
 	_ func(*kafka.KafkaContainer, context.Context) ([]string, error)          = (*kafka.KafkaContainer).Brokers
+	_ func(*kafka.KafkaContainer, context.Context) ([]string, error)          = (*kafka.KafkaContainer).BrokersTLS
+	_ func(*kafka.KafkaContainer) (*tls.Config, error)                        = (*kafka.KafkaContainer).TLSConfig
+	_ func() kafka.Option                                                     = kafka.WithTLS
+	_ option                                                                  = kafka.Option(nil)
 	_ testcontainers.Container                                                = &kafka.KafkaContainer{Container: testcontainers.Container(nil), ClusterID: ""}
 
 	_ func(context.Context, string, ...option) (*redpanda.Container, error) = redpanda.Run

@@ -67,7 +67,7 @@ func checkSettings(settings map[string]string) error {
 	case protocol == "none":
 		return fmt.Errorf("KAFKA_LISTENERS: clients connect to the listener PLAINTEXT on port %d; for other listeners, use fakekafka.Start with the option Listener", clientPort)
 	case strings.HasSuffix(protocol, "SSL"):
-		return errors.New("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: fakekafka cannot read a key store in a container; use fakekafka.Start with the option TLS")
+		return errors.New("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: fakekafka cannot read a key store in a container; use WithTLS, or fakekafka.Start with the option TLS")
 	case strings.Contains(settings["opts"], "java.security.auth.login.config"):
 		return errors.New("KAFKA_OPTS: fakekafka cannot read a JAAS file in a container; set KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG")
 	case protocol == "SASL_PLAINTEXT" && cmp.Or(settings["listener.name.plaintext.sasl.enabled.mechanisms"], settings["sasl.enabled.mechanisms"]) == "":

@@ -23,6 +23,7 @@ import (
 
 const (
 	clientPort = 9093 // inside the container
+	tlsPort    = 9095 // likewise
 	clusterID  = "CLUSTER_ID"
 )
 
@@ -30,6 +31,8 @@ const (
 type KafkaContainer struct {
 	testcontainers.Container
 	ClusterID string // as given to [WithClusterID], or ""
+
+	options options
 }
 
 // Run starts one broker that behaves like the Kafka release in the image's tag. KAFKA_* variables
@@ -39,7 +42,18 @@ func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustom
 	if err := checkImage(img); err != nil {
 		return nil, fmt.Errorf("run kafka: %w", err)
 	}
-	module := standin.Module{Env: vendor.Defaults().Testcontainers.Variables, KafkaPort: clientPort, Build: build}
+	var o options
+	for _, opt := range opts {
+		if apply, ok := opt.(Option); ok && apply != nil {
+			if err := apply(&o); err != nil {
+				return nil, fmt.Errorf("run kafka: %w", err)
+			}
+		}
+	}
+	module := standin.Module{Env: vendor.Defaults().Testcontainers.Variables, KafkaPorts: []uint16{clientPort}, Build: o.build}
+	if o.tls {
+		module.KafkaPorts = append(module.KafkaPorts, tlsPort)
+	}
 	c, err := standin.Run(ctx, module, img, opts)
 	if err != nil {
 		err = fmt.Errorf("run kafka: %w", err)
@@ -47,7 +61,7 @@ func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustom
 	if c == nil {
 		return nil, err
 	}
-	return &KafkaContainer{Container: c, ClusterID: c.Env(clusterID)}, err
+	return &KafkaContainer{Container: c, ClusterID: c.Env(clusterID), options: o}, err
 }
 
 // RunContainer is [Run] with the image confluentinc/confluent-local:7.5.0.
@@ -71,7 +85,11 @@ func WithFakekafka(opts ...fakekafka.Option) testcontainers.ContainerCustomizer 
 
 // Brokers returns the address of the only broker, as localhost:PORT.
 func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
-	address, err := c.PortEndpoint(ctx, fmt.Sprint(clientPort), "")
+	return c.brokersAt(ctx, clientPort)
+}
+
+func (c *KafkaContainer) brokersAt(ctx context.Context, port int) ([]string, error) {
+	address, err := c.PortEndpoint(ctx, fmt.Sprint(port), "")
 	if err != nil {
 		return nil, err
 	}
@@ -83,8 +101,11 @@ func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
 // only through its result.
 func (c *KafkaContainer) Fakekafka() *fakekafka.Cluster { return standin.ClusterOf(c.Container) }
 
-func build(s standin.Setup) (standin.Server, error) {
+func (o options) build(s standin.Setup) (standin.Server, error) {
 	spec, err := describe(s, s.Version(releaseOf(s.Image, s.Log)))
+	if err == nil && o.tls {
+		err = addTLS(&spec, s.Env)
+	}
 	if err != nil {
 		return standin.Server{}, err
 	}

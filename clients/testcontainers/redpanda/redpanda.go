@@ -47,7 +47,7 @@ func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustom
 			}
 		}
 	}
-	c, err := standin.Run(ctx, standin.Module{KafkaPort: kafkaPort, HTTPPorts: []uint16{registryPort, adminPort}, Build: o.build}, img, opts)
+	c, err := standin.Run(ctx, standin.Module{KafkaPorts: []uint16{kafkaPort}, HTTPPorts: []uint16{registryPort, adminPort}, Build: o.build}, img, opts)
 	if err != nil {
 		err = fmt.Errorf("run redpanda: %w", err)
 	}

@@ -70,14 +70,17 @@ func create(m Module, r *request) (_ *Container, err error) {
 	if c.hostPorts, err = r.hostPorts(m); err != nil {
 		return nil, err
 	}
-	c.server, err = m.Build(Setup{
-		Image: r.config.Image, Env: r.env(), listen: loopback(c.hostPorts[m.KafkaPort]), Log: c.logger(), options: r.options,
-	})
-	if err != nil {
+	setup := Setup{Image: r.config.Image, Env: r.env(), Log: c.logger(), options: r.options}
+	for _, port := range m.KafkaPorts {
+		setup.listen = append(setup.listen, loopback(c.hostPorts[port]))
+	}
+	if c.server, err = m.Build(setup); err != nil {
 		return nil, err
 	}
 	c.broker = c.server.Cluster.Broker(c.server.Cluster.NodeIDs()[0])
-	c.hostPorts[m.KafkaPort] = portOf(c.server.Cluster.Bootstrap())
+	for i, port := range m.KafkaPorts {
+		c.hostPorts[port] = portOf(c.server.Cluster.Listeners()[i].Bootstrap())
+	}
 	if r.LogConsumerCfg != nil {
 		for _, consumer := range r.LogConsumerCfg.Consumers {
 			c.FollowOutput(consumer)

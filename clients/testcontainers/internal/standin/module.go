@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"net/http"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -15,13 +16,13 @@ const Host = "localhost"
 
 // Module describes one kind of container. Its ports are those inside the container.
 type Module struct {
-	Env       map[string]string // defaults, which options can override
-	KafkaPort uint16
-	HTTPPorts []uint16
-	Build     func(Setup) (Server, error)
+	Env        map[string]string // defaults, which options can override
+	KafkaPorts []uint16          // one for each listener of the cluster, in their order
+	HTTPPorts  []uint16
+	Build      func(Setup) (Server, error)
 }
 
-func (m Module) ports() []uint16 { return append([]uint16{m.KafkaPort}, m.HTTPPorts...) }
+func (m Module) ports() []uint16 { return slices.Concat(m.KafkaPorts, m.HTTPPorts) }
 
 // Setup is the result of applying the options.
 type Setup struct {
@@ -29,8 +30,8 @@ type Setup struct {
 	Env   map[string]string
 	Log   *slog.Logger
 
-	listen  string  // the address for the Kafka listener
-	options Options // from WithFakekafka
+	listen  []string // the addresses for Module.KafkaPorts
+	options Options  // from WithFakekafka
 }
 
 // Server is what runs in a container.

@@ -18,11 +18,13 @@ func (Options) Customize(*testcontainers.GenericContainerRequest) error {
 }
 
 // NewCluster starts a module's cluster, with what every container has and with the user's options.
-// It gives the spec's only listener its address.
+// It gives the spec's listeners their addresses.
 func (s Setup) NewCluster(spec clusterspec.Spec) (*fakekafka.Cluster, error) {
 	if err := spec.Validate(); err != nil {
 		return nil, err
 	}
-	spec.Listeners[0].Listen, spec.Listeners[0].Advertise = s.listen, Host
+	for i, address := range s.listen {
+		spec.Listeners[i].Listen, spec.Listeners[i].Advertise = address, Host
+	}
 	return fakekafka.New(append(spec.Options(), containerOption(s.Log, s.options))...)
 }
