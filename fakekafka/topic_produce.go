@@ -101,9 +101,11 @@ func (t *TopicHandle) produce(records []Record) (err error) {
 // write appends prepared batches and records, each in order of partition.
 func (t *TopicHandle) write(batches map[int32][][]byte, records map[int32][]partitionlog.Record) error {
 	for i, p := range sorted.Keys(batches) {
-		if _, err := t.k.embeddedNow().Meta.AppendBatches(t.name, p, batches[p]); err != nil {
+		first, err := t.k.embeddedNow().Meta.AppendBatches(t.name, p, batches[p])
+		if err != nil {
 			return writeError(err, i > 0)
 		}
+		core.NoteAppend(t, p, first)
 	}
 	for i, p := range sorted.Keys(records) {
 		if _, err := t.k.core.Backend.ProduceTo(t.name, p, records[p]); err != nil {

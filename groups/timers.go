@@ -40,6 +40,12 @@ func (s *Shard) NextExpiry(until time.Time) (check Timer, ok bool) {
 	return s.offsets.NextExpiry(until)
 }
 
+// Expiring returns the groups that can lose a committed offset between now and until. isAbandoned
+// reports whether all members of a group will time out.
+func (s *Shard) Expiring(now, until time.Time, isAbandoned func(group string) bool) []string {
+	return s.offsets.Expiring(now, until, isAbandoned)
+}
+
 // PassExpiryChecks omits the checks before a time, which must be no later than NextExpiry. The later ones
 // keep their times.
 func (s *Shard) PassExpiryChecks(to time.Time) { s.offsets.PassChecks(to) }

@@ -9,8 +9,10 @@ import (
 // RecordCount returns the number of records from the log start offset to the high watermark. It
 // excludes transaction markers and includes the records of aborted and open transactions. It reads
 // only the batches near those two offsets.
-func (l *Log) RecordCount() (n int64) {
-	for _, s := range l.segments {
+func (l *Log) RecordCount() int64 { return l.recordsIn(l.segments) }
+
+func (l *Log) recordsIn(segments []*segment) (n int64) {
+	for _, s := range segments {
 		n += s.recordsBelow(l.HighWatermark()) - s.recordsBelow(l.logStart)
 	}
 	return n

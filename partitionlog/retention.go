@@ -56,6 +56,14 @@ func (l *Log) RetentionIsDue(now int64) bool {
 		(l.cfg.CleanupDelete && l.countWhile(l.exceedsRetentionBytes())+l.countWhile(l.exceedsRetentionMs(now)) > 0)
 }
 
+// ExpiredRecords returns how many of the records of [Log.RecordCount] ApplyRetention would delete.
+func (l *Log) ExpiredRecords(now int64) int64 {
+	if !l.cfg.CleanupDelete {
+		return 0
+	}
+	return l.recordsIn(l.segments[:max(l.countWhile(l.exceedsRetentionBytes()), l.countWhile(l.exceedsRetentionMs(now)))])
+}
+
 func (r *Removed) add(more Removed) {
 	r.Segments += more.Segments
 	r.Batches += more.Batches

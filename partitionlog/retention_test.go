@@ -189,3 +189,26 @@ func TestDropExpiredRollsAnOverdueCompactedLog(t *testing.T) {
 		require.Len(t, l.Segments(), tt.segments, name)
 	}
 }
+
+func TestExpiredRecordsPredictsRetention(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change  func(*Config)
+		expired int64
+	}{
+		"none is old": {func(c *Config) { c.RetentionMs = 5000 }, 0},
+		"two are old": {func(c *Config) { c.RetentionMs = 2500 }, 2},
+		"all are old": {func(c *Config) { c.RetentionMs = 500 }, 4},
+		"too large":   {func(c *Config) { c.RetentionMs, c.RetentionBytes = -1, 1 }, 3},
+		"compacted":   {func(c *Config) { c.RetentionMs, c.CleanupDelete, c.CleanupCompact = 1, false, true }, 0},
+	} {
+		l := newTestLog(tt.change)
+		for i := range int64(4) {
+			l.Roll(t0 + 1000*i)
+			produce(t, l, t0+1000*i, at(t0+1000*i, "k", "v"))
+		}
+		require.Equal(t, tt.expired, l.ExpiredRecords(t0+4000), name)
+		l.ApplyRetention(t0 + 4000)
+		require.Equal(t, 4-tt.expired, l.RecordCount(), name)
+	}
+}

@@ -9,6 +9,13 @@ import "github.com/fakekafka/fakekafka/internal/schemas"
 type Handle struct {
 	cluster *Cluster
 	encoder schemas.Encoder // of a topic's handle
+	receipt *Receipt        // likewise; may be nil
+}
+
+// Receipt is the place of a loaded record. Of several, it is the first one in the last partition.
+type Receipt struct {
+	Partition int32 `json:"partition"`
+	Offset    int64 `json:"offset"`
 }
 
 func (h *Handle) coreHandle() *Handle { return h }
@@ -32,4 +39,17 @@ func WithEncoder[T any, P interface {
 	clone := P(new(*topic))
 	clone.coreHandle().encoder = e
 	return clone
+}
+
+// KeepReceipt makes a topic's handle note where it loads records. The handle must not be shared.
+func KeepReceipt(topic holder) *Receipt {
+	topic.coreHandle().receipt = new(Receipt)
+	return topic.coreHandle().receipt
+}
+
+// NoteAppend updates the receipt of a topic's handle, if it has one.
+func NoteAppend(topic holder, partition int32, offset int64) {
+	if r := topic.coreHandle().receipt; r != nil {
+		*r = Receipt{partition, offset}
+	}
 }

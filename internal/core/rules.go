@@ -2,6 +2,7 @@ package core
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -26,6 +27,11 @@ func (c *Cluster) WatchConnections(key wire.Key, group string, fn func(connectio
 			return false // the rule never acts
 		},
 	})
+}
+
+// ErrorCodes returns the errors that a rule can give an API without Forced, or nil if the API is not served.
+func (c *Cluster) ErrorCodes(key wire.Key) []wire.Code {
+	return protocol.ErrorCodes(c.Options.Broker.Release, key)
 }
 
 // RuleHandle is embedded in *fakekafka.FaultRule.

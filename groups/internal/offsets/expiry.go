@@ -55,6 +55,27 @@ func (m *Manager) firstExpiry(e *directory.Entry) int64 {
 	return first
 }
 
+// Expiring returns the groups that can lose a committed offset between now and until. isAbandoned
+// reports whether all members of a group will time out.
+func (m *Manager) Expiring(now, until time.Time, isAbandoned func(group string) bool) (ids []string) {
+	for e := range m.groups.All() {
+		first := m.firstExpiry(e)
+		if g := m.groupOf(e); !g.Empty() && isAbandoned(e.ID) {
+			var base int64
+			if g.Listing().GroupType == "classic" { // its offsets age from the time that it becomes empty
+				base = now.UnixMilli()
+			}
+			for _, v := range e.Offsets.Committed.All() {
+				first = min(first, m.expiresAt(v, base))
+			}
+		}
+		if !e.Offsets.Empty() && first <= until.UnixMilli() {
+			ids = append(ids, e.ID)
+		}
+	}
+	return ids
+}
+
 // PassChecks omits the checks before a time. A shard without groups keeps its next check, which is then
 // late, and begins a new interval.
 func (m *Manager) PassChecks(to time.Time) {

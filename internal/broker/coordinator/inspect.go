@@ -63,6 +63,20 @@ func (co *Groups) IDs() []string {
 	return ids
 }
 
+// Expiring returns the sorted IDs of the groups that can lose a committed offset if time is skipped to
+// until. It runs on the loop.
+func (co *Groups) Expiring(until time.Time) (ids []string) {
+	isAbandoned := func(group string) bool {
+		s, _ := co.State(group)
+		return !slices.ContainsFunc(s.Members, func(m groups.MemberState) bool { return co.Status(group, m.ID).Heartbeats() })
+	}
+	for _, sh := range co.order {
+		ids = append(ids, sh.Expiring(co.Clock.Now(), until, isAbandoned)...)
+	}
+	sorted.Sort(ids)
+	return ids
+}
+
 // Clients returns the clients of a group, for inspection. It runs on the loop.
 func (co *Groups) Clients(group string) *members.Group { return co.clients.Group(group) }
 

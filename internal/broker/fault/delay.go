@@ -41,6 +41,9 @@ func (w *ruleRun) delay(rule *Rule) error {
 	if owner != nil && owner.Cleanup != nil {
 		defer context.AfterFunc(owner.Cleanup, lift)()
 	}
+	if rule.EndOfDelays != nil {
+		defer context.AfterFunc(rule.EndOfDelays, lift)()
+	}
 	err := r.Sleep(ctx, transport.ForTimer, rule.Action.Delay)
 	if err == nil && owner.InCleanup() {
 		w.in.noteRule(rule, r, "no longer delayed, because the test's cleanup stops its process")

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -90,6 +91,14 @@ func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protoc
 
 // MayApply reports whether a rule might act on a request. It runs no user code.
 func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayApply(in, r) }
+
+// MayDisturb reports whether a rule can still act on some client's request of an API for a topic.
+func (in *Injector) MayDisturb(key wire.Key, topic string) bool {
+	return slices.ContainsFunc(in.rules.all(), func(r *Rule) bool {
+		isSelected := (r.Key == key || r.Key == protocol.AnyKey) && (r.Topic == "" || r.Topic == topic)
+		return isSelected && r.live.Load() && !r.Internal && !r.spent()
+	})
+}
 
 // Paused reports whether a client's requests of one API are blocked at a broker. For a supervised
 // process, pass its FullName. member is the member ID in those requests, or "".

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -44,6 +45,8 @@ type Rule struct {
 	Times, After int
 	// When, if set, is the last condition to be checked. It runs outside the control loop.
 	When func(*Call) bool
+	// EndOfDelays, if set, ends the rule's delays when it is done.
+	EndOfDelays context.Context
 	// Internal marks the rules of a group's holds. They are not reported if they never act.
 	Internal bool
 	// Injected marks the rules of package servicetest and of a search. The user has not written them,

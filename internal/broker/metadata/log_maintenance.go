@@ -103,6 +103,19 @@ func (st *Store) applyRetention(now time.Time) {
 	}
 }
 
+// ExpiringRecords returns, by topic, how many of the present records retention can delete until a time.
+func (st *Store) ExpiringRecords(until time.Time) map[string]int64 {
+	counts := map[string]int64{}
+	st.EachPartition(func(p *Partition) {
+		p.WithLock(func(l Locked) {
+			if n := l.Log().ExpiredRecords(until.UnixMilli()); n > 0 {
+				counts[p.Topic] += n
+			}
+		})
+	})
+	return counts
+}
+
 // expiresWithin reports whether retention deletes records of this age.
 func (p *Partition) expiresWithin(age time.Duration) bool {
 	p.mu.Lock()

@@ -42,6 +42,21 @@ func (st *Store) RecordCounts(name string) (counts []int64) {
 	return counts
 }
 
+// Replication returns a topic's replication factor, and for each partition the number of offsets above
+// its high watermark, up to its last record. It returns 0 and nil for a missing topic.
+func (st *Store) Replication(name string) (factor int, unreplicated []int64) {
+	if t := st.Load().Topic(name); t != nil {
+		for _, p := range t.Partitions {
+			p.WithLock(func(l Locked) {
+				watermark := l.Log().HighWatermark()
+				unreplicated = append(unreplicated, p.endOfRecords(watermark)-watermark)
+			})
+			factor = max(factor, len(p.State.Load().Replicas))
+		}
+	}
+	return factor, unreplicated
+}
+
 // TopicConfig is one config of a topic.
 type TopicConfig struct {
 	Name, Value string
