@@ -133,3 +133,17 @@ func testRecordCounts(t *testing.T) {
 	require.Equal(t, `[["c",4]]`, b.get("topics/table/records", "records.#.[key,offset]"))
 	require.Equal(t, "compact", b.get("topics/table/configs", `configs.#(name=="cleanup.policy").value`))
 }
+
+func TestDryRunOfAnOffsetReset(t *testing.T) {
+	b := start(t, "-topic", "orders:2")
+	b.produceTo(0, 3)
+	const unset = `[{"topic":"orders","partition":0,"old":null,"new":3},{"topic":"orders","partition":1,"old":null,"new":0}]`
+	require.JSONEq(t, unset, b.post("groups/g/offsets", `{"to":"latest","topic":"orders","dry_run":true}`).Get("changes").Raw)
+	b.send(404, "GET", "groups/g", "")
+	require.JSONEq(t, unset, b.post("groups/g/offsets", `{"to":"latest","topic":"orders"}`).Get("changes").Raw)
+	for _, c := range []struct{ dryRun, committed string }{{"true", "[3,0]"}, {"false", "[1,0]"}} {
+		result := b.post("groups/g/offsets", `{"to":"offset","offset":1,"dry_run":`+c.dryRun+`}`)
+		require.Equal(t, "[[3,1],[0,0]]", result.Get("changes.#.[old,new]").Raw)
+		require.Equal(t, c.committed, b.get("groups/g", "offsets.#.committed"))
+	}
+}

@@ -8,6 +8,7 @@ package api
 
 import (
 	_ "embed"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -139,7 +140,9 @@ func New(k *fakekafka.Cluster) (endpoints, health http.Handler) {
 func (s *server) handler() http.Handler {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
-	for pattern, handler := range s.routes() {
+	routes := s.routes()
+	maps.Copy(routes, s.pageRoutes())
+	for pattern, handler := range routes {
 		mux.Handle(pattern, handler)
 		method, path, _ := strings.Cut(pattern, " ")
 		methods[path] = append(methods[path], method)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func (s *server) cluster(*http.Request) (any, error) {
+func (s *server) cluster(r *http.Request) (any, error) {
 	autoCreate, partitions := s.core.TopicDefaults()
 	addresses := []string{}
 	for _, l := range s.k.Listeners() {
@@ -22,6 +22,9 @@ func (s *server) cluster(*http.Request) (any, error) {
 		"waiting_clients":    s.waitingClients(),
 		"event_count":        s.eventCount(),
 		"diagnosis_count":    len(s.k.Diagnoses()),
+	}
+	if isForPage(r) {
+		cluster["stopped_brokers"], cluster["broker_count"] = s.stoppedBrokers(), len(s.k.NodeIDs())
 	}
 	if guard := s.core.Options.Broker.Guard; guard != nil {
 		m := guard.Status()

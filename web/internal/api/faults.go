@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -10,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // maxFaults bounds the rules that every request is checked against.
@@ -47,7 +49,10 @@ func (f *faultSpec) action() (func(*fault), error) {
 		return func(x *fault) { x.rule.FailReply(code) }, err
 	case "delay":
 		d, err := parseDuration("delay", f.Delay)
-		return func(x *fault) { x.rule.Delay(d) }, err
+		return func(x *fault) {
+			core.RuleOf(x.rule).EndOfDelays, x.endDelays = context.WithCancel(context.Background())
+			x.rule.Delay(d)
+		}, err
 	case "drop":
 		return func(x *fault) { x.rule.Drop() }, nil
 	case "lose_reply":
@@ -125,6 +130,8 @@ type fault struct {
 	spec faultSpec
 	rule *fakekafka.FaultRule // nil for a step of a group
 	hold *fakekafka.Hold      // nil for other actions
+
+	endDelays func() // likewise
 }
 
 func (f fault) describe() object {
@@ -203,7 +210,10 @@ func (s *server) removeFault(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.faults.list[i].remove()
+	f := s.faults.list[i]
+	if f.remove(); f.endDelays != nil && isForPage(r) { // a test ends them with a request of its own
+		f.endDelays()
+	}
 	s.faults.list = slices.Delete(s.faults.list, i, i+1)
 	return nil, nil
 }

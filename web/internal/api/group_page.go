@@ -9,8 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// pageGroup is a group as the page and the command request it, with for=page. Neither that
-// parameter nor the added fields are public API.
+// pageGroup is a group as the page and the command request it; see isForPage.
 type pageGroup struct {
 	group
 	// Disconnected has the member IDs of the open absences, which the chart draws as unread. The
@@ -56,8 +55,6 @@ func (s *server) sharedIDs(group string) map[string]sharedID {
 	})
 	return shared
 }
-
-func isForPage(r *http.Request) bool { return r.URL.Query().Get("for") == "page" }
 
 // gapInGroups says why the list of groups may be incomplete, or returns "".
 func (s *server) gapInGroups() (why string) {

@@ -165,6 +165,9 @@ func (s *server) topicGroups(r *http.Request) (any, error) {
 			list = append(list, summarize(state, lags))
 		}
 	}
+	if isForPage(r) {
+		return object{"groups": list, "gap": s.gapInGroups()}, nil
+	}
 	return object{"groups": list}, nil
 }
 

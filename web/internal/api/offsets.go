@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // getCommitted reads any partition, whereas a group's description has only those that count as lag.
@@ -37,6 +38,13 @@ type offsetReset struct {
 	Partition *int32     `json:"partition"`
 	Offset    *int64     `json:"offset"`
 	Time      *time.Time `json:"time"`
+	DryRun    bool       `json:"dry_run"`
+}
+
+type offsetChange struct {
+	topicPartition
+	Old *int64 `json:"old"`
+	New int64  `json:"new"`
 }
 
 func (o *offsetReset) validate() error {
@@ -93,24 +101,43 @@ func (s *server) resetOffsets(r *http.Request) (any, error) {
 		return nil, err
 	}
 	g := s.k.Group(r.PathValue("group"))
-	if len(g.State().Members) > 0 {
+	state, _, err := s.lookUpGroup(g)
+	if err != nil {
+		return nil, err
+	} else if len(state.Members) > 0 {
 		return nil, conflict(errors.New("the group has members, which would overwrite the offsets; stop the consumers first"))
 	}
-	topics := []string{reset.Topic}
+	before := s.describeGroup(g).Offsets
+	topics := []string{s.k.Name(reset.Topic)}
 	if reset.Topic == "" {
-		topics = slices.Compact(convert(g.LagByPartition(), func(l fakekafka.PartitionLag) string { return l.Topic }))
+		topics = slices.Compact(convert(before, func(o groupOffset) string { return o.Topic }))
 	}
 	if len(topics) == 0 {
 		return nil, errors.New("the group has no committed offsets; name a topic")
 	}
+	old := map[topicPartition]*int64{}
+	for _, o := range before {
+		old[o.topicPartition] = o.Committed
+	}
+	changes, byTopic := []offsetChange{}, map[string]map[int32]int64{}
 	for _, topic := range topics {
-		offsets, err := reset.offsets(s.k.Topic(topic))
-		if err != nil {
+		if byTopic[topic], err = reset.offsets(s.k.Topic(topic)); err != nil {
 			return nil, err
 		}
-		if err := g.SetCommitted(topic, offsets); err != nil {
-			return nil, conflict(err)
+		for _, p := range sorted.Keys(byTopic[topic]) {
+			tp := topicPartition{topic, p}
+			changes = append(changes, offsetChange{tp, old[tp], byTopic[topic][p]})
 		}
 	}
-	return s.describeGroup(g), nil
+	if !reset.DryRun {
+		for _, topic := range topics {
+			if err := g.SetCommitted(topic, byTopic[topic]); err != nil {
+				return nil, conflict(err)
+			}
+		}
+	}
+	return struct {
+		group
+		Changes []offsetChange `json:"changes"`
+	}{s.describeGroup(g), changes}, nil
 }

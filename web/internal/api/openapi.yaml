@@ -226,6 +226,7 @@ paths:
               properties:
                 name: {type: string}
                 partitions: {type: integer, minimum: 1, maximum: 10000, default: 1}
+                replicas: {type: integer, minimum: 1, description: By default the broker's default.replication.factor.}
                 configs: {type: object, additionalProperties: {type: string}}
       responses:
         "200": {$ref: "#/components/responses/Topic"}
@@ -958,6 +959,7 @@ paths:
                 partition: {type: integer, minimum: 0, description: All by default.}
                 offset: {type: integer, format: int64, minimum: 0, description: An offset outside the log moves to its nearest end.}
                 time: {type: string, format: date-time}
+                dry_run: {type: boolean, description: Returns the changes without making them.}
       responses:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
@@ -1512,6 +1514,7 @@ components:
         partition_count: {type: integer}
         records: {type: integer, format: int64, description: "Excludes transaction markers. Includes the records of aborted and open transactions."}
         bytes: {type: integer, format: int64}
+        replicas: {type: integer, description: The replication factor. The list of topics omits it.}
         partitions: {type: array, items: {$ref: "#/components/schemas/Partition"}}
         subjects:
           type: object
@@ -1530,6 +1533,7 @@ components:
         end_offset: {type: integer, format: int64}
         records: {type: integer, format: int64}
         bytes: {type: integer, format: int64}
+        unreplicated: {type: integer, format: int64, description: "The offsets from end_offset on that cannot be read yet, because too few replicas have them. Absent if there are none."}
     Record:
       type: object
       description: |
@@ -1641,6 +1645,17 @@ components:
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
         offsets: {type: array, items: {$ref: "#/components/schemas/GroupOffset"}}
         archived: {type: array, items: {type: string}, description: "The first 100 ranges of records that a share group gave up on."}
+        changes:
+          type: array
+          description: Only in the response to a reset of offsets.
+          items:
+            type: object
+            required: [topic, partition, old, new]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              old: {type: integer, format: int64, nullable: true}
+              new: {type: integer, format: int64}
     Member:
       type: object
       description: "`owned` has what the client has received and not given up. `revoking` is the part of it that the client must give up."

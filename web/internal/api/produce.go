@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
@@ -118,12 +119,16 @@ func (s *server) produce(r *http.Request) (any, error) {
 		}
 	}
 	t = core.WithEncoder(t, encoder)
+	receipt := core.KeepReceipt(t)
 	if err := t.LoadFormat("envelopes,lossy").Load(&body.Records); core.IsOutOfMemory(err) {
 		return nil, conflict(err)
 	} else if core.IsPartialWrite(err) { // it names no record, and ServeHTTP needs its cause
 		return nil, err
 	} else if err != nil {
 		return nil, inRequestTerms(err)
+	}
+	if isForPage(r) { // the page sends one record
+		return object{"place": receipt, "bypassed": len(s.stoppedBrokers()) > 0 || s.core.Embedded().Faults.MayDisturb(wire.Produce, t.Name())}, nil
 	}
 	return object{"produced": body.Records.count}, nil
 }

@@ -16,6 +16,7 @@ import (
 
 const (
 	maxRecordsRead = 1000
+	maxCounted     = 20_000   // in one request of the page
 	maxWaitBytes   = 64 << 20 // of the records that a wait collects
 )
 
@@ -125,13 +126,25 @@ func (s *server) readRecords(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, s.missingTopic(r, err)
 	}
-	t, q := s.k.Topic(info.Name), s.parseRecordQuery(r, "order", "limit")
-	q.Limit = int(q.integer("limit", 100, 1, maxRecordsRead))
+	known := []string{"order", "limit"}
+	if isForPage(r) {
+		known = append(known, "for", "keys", "count")
+	}
+	t, q := s.k.Topic(info.Name), s.parseRecordQuery(r, known...)
+	q.Limit, q.Keys = int(q.integer("limit", 100, 1, maxRecordsRead)), browse.Keys(q.Get("keys"))
+	if q.PlacesOnly = q.Has("count"); q.PlacesOnly {
+		q.Limit = maxCounted
+	}
 	if err := q.seek(r.Context(), t, info); err != nil {
 		return nil, err
 	}
 	page, err := browse.Read(r.Context(), t, info, q.Query)
 	result := object{"records": lazily(page.Records, q.format.convert), "resume": page.Resume.Encode(s.epoch, info)}
+	if q.PlacesOnly {
+		result = object{"count": len(page.Records), "resume": result["resume"]}
+	} else if isForPage(r) && len(page.Start.Positions) > 0 {
+		result["start"] = page.Start.Encode(s.epoch, info)
+	}
 	if len(page.Next.Positions) > 0 {
 		result["next"] = page.Next.Encode(s.epoch, info)
 	}

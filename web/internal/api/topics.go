@@ -20,6 +20,7 @@ type topic struct {
 	PartitionCount int         `json:"partition_count"`
 	Records        int64       `json:"records"`
 	Bytes          int64       `json:"bytes"`
+	Replicas       int         `json:"replicas,omitempty"`
 	Partitions     []partition `json:"partitions,omitempty"`
 
 	Subjects map[schemas.Part]string `json:"subjects,omitempty"`
@@ -33,6 +34,7 @@ type partition struct {
 	EndOffset    int64 `json:"end_offset"`
 	Records      int64 `json:"records"`
 	Bytes        int64 `json:"bytes"`
+	Unreplicated int64 `json:"unreplicated,omitempty"`
 }
 
 func (s *server) topicSummary(info fakekafka.TopicInfo) topic {
@@ -44,6 +46,11 @@ func (s *server) topicSummary(info fakekafka.TopicInfo) topic {
 func (s *server) topicDetails(info fakekafka.TopicInfo) topic {
 	t := s.topicWithPartitions(info)
 	t.Subjects = s.subjectsOf(info.Name)
+	var unreplicated []int64
+	t.Replicas, unreplicated = s.core.Embedded().Meta.Replication(info.Name)
+	for i := range min(len(t.Partitions), len(unreplicated)) { // the topic may have changed meanwhile
+		t.Partitions[i].Unreplicated = unreplicated[i]
+	}
 	return t
 }
 
@@ -54,7 +61,7 @@ func (s *server) topicWithPartitions(info fakekafka.TopicInfo) topic {
 	for i, p := range info.Partitions {
 		t.Records += counts[i]
 		t.Bytes += p.Bytes
-		t.Partitions = append(t.Partitions, partition{p.Partition, p.Leader, p.LogStart, p.LastStable, p.EndOffset, counts[i], p.Bytes})
+		t.Partitions = append(t.Partitions, partition{p.Partition, p.Leader, p.LogStart, p.LastStable, p.EndOffset, counts[i], p.Bytes, 0})
 	}
 	return t
 }
@@ -97,6 +104,7 @@ func (s *server) createTopic(r *http.Request) (any, error) {
 	body := struct {
 		Name       string            `json:"name"`
 		Partitions int               `json:"partitions"`
+		Replicas   *int              `json:"replicas"`
 		Configs    map[string]string `json:"configs"`
 	}{Partitions: 1}
 	if err := decode(r, &body); err != nil {
@@ -110,6 +118,12 @@ func (s *server) createTopic(r *http.Request) (any, error) {
 		return nil, conflict(fmt.Errorf("topic %q already exists", body.Name))
 	}
 	var configs []fakekafka.TopicConfig
+	if body.Replicas != nil {
+		if brokers := len(s.k.NodeIDs()); *body.Replicas < 1 || *body.Replicas > brokers {
+			return nil, fmt.Errorf("replicas must be from 1 to %d, which is the number of brokers", brokers)
+		}
+		configs = append(configs, fakekafka.Replicas(*body.Replicas))
+	}
 	for name, value := range body.Configs {
 		configs = append(configs, fakekafka.With(name, value))
 	}

@@ -33,7 +33,10 @@ type Query struct {
 	Newest    bool   // read backward
 	Committed bool   // read as a read_committed consumer does
 	Search    string // text in the key, the value or a header, in any case
+	Keys      Keys   // narrows Search
 	Limit     int
+	// PlacesOnly omits the content of the records, for a caller that counts them.
+	PlacesOnly bool
 	// Schemas decodes the records, so that Search also sees their JSON. It may be nil.
 	Schemas schemas.Registry
 	// Hold replaces the meter of the memory guard, for a caller that keeps several pages.
@@ -54,6 +57,8 @@ func (q Query) hides(r *match.Record) bool { return q.Committed && r.Hidden != "
 // Page is the result of a query.
 type Page struct {
 	Records []Record
+	// Start selects this page again. Reading backward, it leaves out the records that were added since.
+	Start Cursor
 	// Next selects the next page. It has no positions at the end.
 	Next Cursor
 	// Resume reads forward from the end of this page, even if no record follows yet. After reading
@@ -66,7 +71,7 @@ type Page struct {
 // search has used up its share of work.
 func Read(ctx context.Context, topic *fakekafka.TopicHandle, info fakekafka.TopicInfo, q Query) (page Page, err error) {
 	cluster := core.Of(topic)
-	m := &merge{direction: 1, search: newSearch(q.Search), schemas: q.Schemas, hold: q.Hold}
+	m := &merge{direction: 1, search: newSearch(q.Search), keys: q.Keys, placesOnly: q.PlacesOnly, schemas: q.Schemas, hold: q.Hold}
 	if m.hold == nil {
 		m.hold = cluster.MemoryGuard().Meter()
 	}
@@ -90,7 +95,13 @@ func Read(ctx context.Context, topic *fakekafka.TopicHandle, info fakekafka.Topi
 			readers = append(readers, r)
 		}
 	}
+	if !q.Newest {
+		page.Start = q.From
+	}
 	for _, r := range readers {
+		if q.Newest && r.Offset >= 0 {
+			page.Start.Positions = append(page.Start.Positions, r.Position)
+		}
 		r.batch = 1 + q.Limit/len(readers)
 		if err := m.fill(ctx, r, min(workPerRead, 2*workPerPage/len(readers))); err != nil {
 			return Page{}, err

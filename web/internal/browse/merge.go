@@ -34,15 +34,17 @@ func placeOf(r *Record) (place Record) {
 
 // merge is a heap of readers, ordered by their next records.
 type merge struct {
-	scan      func(from Position, yield func(*match.Record) bool) error
-	direction int64 // 1 or -1
-	search    *search
-	schemas   schemas.Registry
-	readers   []*reader
-	work      int
-	held      int // bytes of the matches that were read
-	ahead     int // the part of held that is in the buffers
-	hold      func(bytes int) error
+	scan       func(from Position, yield func(*match.Record) bool) error
+	direction  int64 // 1 or -1
+	search     *search
+	keys       Keys
+	placesOnly bool
+	schemas    schemas.Registry
+	readers    []*reader
+	work       int
+	held       int // bytes of the matches that were read
+	ahead      int // the part of held that is in the buffers
+	hold       func(bytes int) error
 }
 
 // fill refills an empty buffer. The buffer stays empty only at the end of the partition.
@@ -60,10 +62,12 @@ func (m *merge) fill(ctx context.Context, r *reader, maxWork int) error {
 		record := Decode(stored, m.schemas)
 		m.work += record.Size()
 		switch size := record.Size(); {
-		case !m.search.matches(&record):
+		case !m.search.accepts(m.keys, &record) || !m.search.matches(&record):
 			if m.work >= stop { // the search is suspended here
 				r.buffer = append(r.buffer, entry{Record: placeOf(&record)})
 			}
+		case m.placesOnly:
+			r.buffer, m.ahead = append(r.buffer, entry{Record: placeOf(&record), matches: true}), m.ahead+recordCost
 		case m.ahead > maxReadAhead && size > smallRecord && !r.isNext:
 			r.buffer, r.done = append(r.buffer, entry{Record: placeOf(&record), deferred: true}), false
 			return false

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
@@ -29,6 +30,26 @@ func (s *search) matches(r *Record) bool {
 	return len(s.text) == 0 || s.in(r.Key) || s.in(r.Value) ||
 		(r.DecodedKey != nil && s.in(r.DecodedKey.JSON)) || (r.DecodedValue != nil && s.in(r.DecodedValue.JSON)) ||
 		slices.ContainsFunc(r.Headers, func(h fakekafka.Header) bool { return s.in([]byte(h.Key)) || s.in(h.Value) })
+}
+
+// Keys selects the matches of a search by their keys.
+type Keys string
+
+// The values of Keys. The zero value selects all matches.
+const (
+	EqualKeys Keys = "equal" // those whose whole key is the text
+	OtherKeys Keys = "other" // the others
+)
+
+func (s *search) accepts(keys Keys, r *Record) bool {
+	if keys == "" {
+		return true
+	}
+	key := r.Key
+	if r.DecodedKey != nil && r.DecodedKey.Err == nil {
+		key = schemas.KeyText(r.DecodedKey.JSON)
+	}
+	return bytes.EqualFold(key, s.text) == (keys == EqualKeys)
 }
 
 // in reports whether data has the text, as it is stored or with its JSON escapes resolved. The data
