@@ -7,6 +7,7 @@ type Partitions = Record<string, number[]>;
 interface Cluster {
   brokers: string[]; started_at: string; now: string; paused_clients: string[]; waiting_clients: { group: string; client_id: string }[];
   event_count: number; diagnosis_count: number; memory?: Memory;
+  stopped_brokers: number[]; broker_count: number; // only for the page
 }
 interface Memory { used_bytes: number; capacity_bytes: number; full: boolean }
 interface Diagnosis { kind: string; message: string; group: string; topic: string }
@@ -14,10 +15,10 @@ interface Broker { id: number; address: string; rack: string; running: boolean; 
 interface TimelineEvent { at: string; kind: string; group: string; client_id: string; cause: string; partitions: Partitions; offset?: number }
 
 interface TopicSummary { name: string; internal: boolean; partition_count: number; records: number; bytes: number }
-interface Topic extends TopicSummary { partitions: Partition[]; subjects?: { key?: string; value?: string } }
-interface Partition { partition: number; leader: number; start_offset: number; stable_offset: number; end_offset: number; records: number; bytes: number }
+interface Topic extends TopicSummary { replicas: number; partitions: Partition[]; subjects?: { key?: string; value?: string } }
+interface Partition { partition: number; leader: number; start_offset: number; stable_offset: number; end_offset: number; records: number; bytes: number; unreplicated?: number }
 interface TopicConfig { name: string; value: string; source: string; default: string }
-interface RecordPage { records: KafkaRecord[]; next?: string; resume: string }
+interface RecordPage { records: KafkaRecord[]; next?: string; resume: string; start?: string; count?: number } // the last two are only for the page
 interface RecordHeader { key: string; key_base64?: string; value?: string | null; value_base64?: string }
 interface KafkaRecord {
   partition: number; offset: number; timestamp: number; headers: RecordHeader[]; uncommitted?: string;

@@ -3,6 +3,7 @@ package webtests
 import (
 	"fmt"
 	"net/url"
+	"path/filepath"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -89,6 +90,54 @@ func TestPageEmptiesAndDeletesATopic(t *testing.T) {
 	b.send(204, "DELETE", "topics/receipts", "")
 	p.confirm()
 	p.await(`document.querySelector("dialog [role=alert]").textContent.includes("receipts")`)
+}
+
+func TestPageCreatesReplicas(t *testing.T) {
+	b := start(t, "-brokers", "3")
+	p := open(t, b.pageURL+"/#/topics")
+	p.click("New topic")
+	p.set("name", "Orders")
+	p.set("replicas", "4")
+	p.submitFails("from 1 to 3")
+	p.set("replicas", "3")
+	p.submit()
+	require.Equal(t, "3", b.get("topics/Orders", "replicas"))
+	p.visit("topics?name=Orders", "3 replicas")
+}
+
+func TestPageFiltersIgnoreCase(t *testing.T) {
+	schema := writeFile(t, filepath.Join(t.TempDir(), "Orders.avsc"), `"long"`)
+	b := start(t, "-topic", "Orders,receipts", "-schema-registry", "0", "-schema", schema, "-schema", "receipts-value="+schema, "-schema", "Orders-key="+schema)
+	p := open(t, b.pageURL)
+	for _, view := range []string{"topics", "schemas"} {
+		p.visit(view, "receipts")
+		p.fill("filter", "oRD")
+		p.await(`!document.body.innerText.includes("receipts") && document.querySelector("td")?.textContent.includes("Orders")`)
+	}
+	b.consume("billing", "a", kgo.ConsumeTopics("Orders"))
+	b.awaitStable("billing", 1)
+	p.visit("rebalances")
+	const filter = `[aria-label="Filter partitions"]`
+	p.press(filter, "oRDx")
+	p.awaitText("No partition matches")
+	p.press(filter, kb.Backspace)
+	p.await(`!document.body.innerText.includes("No partition matches")`)
+}
+
+func TestPageShowsButtonsInANarrowWindow(t *testing.T) {
+	b := start(t, "-topic", "orders:3")
+	b.consume("billing", "billing-worker-1")
+	b.awaitStable("billing", 1)
+	b.post("faults", `{"api":"Produce","action":"fail","error":"NOT_ENOUGH_REPLICAS_AFTER_APPEND","topic":"orders"}`)
+	p := open(t, b.pageURL)
+	for view, title := range map[string]string{"groups?name=billing": "Pause", "rebalances?name=billing": "Pause", "brokers": "Stop", "faults": "Remove"} {
+		p.do(chromedp.EmulateViewport(390, 720)) // a screenshot changes it
+		p.visit(view)
+		p.await(`!!document.querySelector("td button[title^=%s]")?.checkVisibility()`, title)
+		require.Empty(t, eval[[]string](p, `[...document.querySelectorAll("button, select, input")]
+			.filter((e) => e.getBoundingClientRect().right > 390).map((e) => e.title || e.name)`), view)
+		p.screenshot("buttons-" + title)
+	}
 }
 
 func TestPageDeletesAGroup(t *testing.T) {

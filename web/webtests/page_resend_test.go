@@ -93,6 +93,6 @@ func TestPageResendsADeadLetter(t *testing.T) {
 	b.send(204, "DELETE", "topics/orders.dlq/records", "")
 	p.awaitKeys()
 	p.submit()
-	require.Equal(t, "Sent the record to orders", eval[string](p, `document.querySelector("#toast").textContent`))
+	require.Contains(t, eval[string](p, `document.querySelector("#toast").textContent`), "Produced to orders, partition ")
 	require.Equal(t, `["ada"]`, b.get("topics/orders/records", "records.#.key"))
 }

@@ -10,7 +10,7 @@ export function message(error) {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** @param {string} text @param {"good" | "bad"} tone */
+/** @param {string} text @param {"good" | "warn" | "bad"} tone */
 export function toast(text, tone = "good") {
   // An open dialog covers the rest of the page.
   (document.querySelector("dialog[open]") ?? document.body).append(toastNode);

@@ -33,7 +33,8 @@ const views = {
 let current = new AbortController();
 let startedAt = ""; // of the cluster that the view shows
 
-function route() {
+/** @param {boolean} keepsForm leaves an open dialog in place, unless it confirms an action of the old view */
+function route(keepsForm = false) {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");
   if (token) {
     setToken(token);
@@ -48,7 +49,11 @@ function route() {
   current = new AbortController();
   const { signal } = current;
   const view = views[section](params.get("name") ?? "", signal);
-  byId("view").replaceChildren(view.node);
+  const kept = keepsForm && byId("view").querySelector("dialog:has(form:not(.confirm))");
+  for (const node of [...byId("view").children]) {
+    if (node !== kept) node.remove();
+  }
+  byId("view").prepend(view.node);
   keepFresh(() => show(view, signal), signal);
 }
 
@@ -63,6 +68,8 @@ async function show(view, signal) {
   byId("status").classList.toggle("offline", status === 0 || status === 401);
   byId("problem").hidden = !error || status === 401;
   render(byId("problem"), error ? message(error) : "");
+  // Its topic or group is gone or unknown, so its rows are no longer true.
+  if (status !== 0) view.node.hidden = status === 404 || status === 409;
   if (status === 401) askForToken();
   return status !== 401;
 }
@@ -70,19 +77,28 @@ async function show(view, signal) {
 /** @param {View} view */
 async function load(view) {
   /** @type {Cluster} */
-  const cluster = await get("cluster");
+  const cluster = await get("cluster?for=page");
   const replaced = startedAt && startedAt !== cluster.started_at;
   startedAt = cluster.started_at;
   if (replaced) {
     toast("The broker was reset or restarted");
-    route(); // a new view has no cursors or IDs of the old cluster
+    route(true); // a new view has no cursors or IDs of the old cluster
     return;
   }
   render(byId("status"), cluster.brokers[0] + (cluster.brokers.length > 1 ? ` +${cluster.brokers.length - 1}` : ""));
   render(byId("diagnosis-count"), String(cluster.diagnosis_count));
   byId("diagnosis-count").hidden = !cluster.diagnosis_count;
   showMemory(cluster.memory);
+  showOutage(cluster);
   await view.update(cluster);
+}
+
+/** @param {Cluster} cluster */
+function showOutage({ stopped_brokers: stopped, broker_count: total }) {
+  let text = stopped.length > 1 ? `Brokers ${stopped.join(", ")} are not running.` : `Broker ${stopped[0]} is not running.`;
+  if (stopped.length === total) text = "All brokers are stopped, so clients cannot connect.";
+  render(byId("outage"), ...(stopped.length ? [`${text} `, el("a", { href: "#/brokers" }, "See the brokers")] : []));
+  byId("outage").hidden = !stopped.length;
 }
 
 /** @param {Memory | undefined} memory */
@@ -105,5 +121,5 @@ function askForToken() {
     el("div", "footer", "Use the token in the URL that fakekafka printed at startup, or the one that you configured.")));
 }
 
-addEventListener("hashchange", route);
+addEventListener("hashchange", () => route());
 route();

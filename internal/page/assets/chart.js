@@ -1,7 +1,7 @@
 // The rebalance chart with its controls, legend and list of rebalances. The live page and saved
 // charts both use it.
 
-import { badge, card, el, empty, render, select, table } from "./dom.js";
+import { badge, card, el, empty, passes, render, select, table } from "./dom.js";
 import { elapsed, number, spanDuration } from "./format.js";
 import { Plot, laneName, memberColor } from "./plot.js";
 
@@ -87,7 +87,7 @@ export class ChartView {
   draw() {
     const { chart, canvas } = this;
     if (!chart) return;
-    const lanes = chart.lanes.filter((lane) => laneName(lane).includes(this.filter.value.trim()));
+    const lanes = chart.lanes.filter((lane) => passes(this.filter, laneName(lane)));
     this.reset.hidden = !this.zoom;
     this.hint.hidden = !!this.zoom || !lanes.length;
     this.range.hidden = chart.rebalances.length <= recentRebalances;

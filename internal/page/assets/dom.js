@@ -87,6 +87,14 @@ export function select(label, options) {
   return el("select", { ariaLabel: label }, ...Object.entries(options).map(([value, text]) => el("option", { value }, text)));
 }
 
+/**
+ * Reports whether a text has what the user typed into a filter, in any case.
+ * @param {HTMLInputElement} filter @param {string} text
+ */
+export function passes(filter, text) {
+  return text.toLowerCase().includes(filter.value.trim().toLowerCase());
+}
+
 /** @param {Record<string, string>} values by label */
 export function stats(values) {
   return el("div", "stats", ...Object.entries(values).map(([label, value]) =>

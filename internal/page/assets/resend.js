@@ -1,9 +1,10 @@
 // The dialog that sends a record again, to its own topic or to another.
 
-import { dialog, field, form, toast } from "./actions.js";
-import { get, path, post } from "./api.js";
+import { dialog, field, form } from "./actions.js";
+import { get } from "./api.js";
 import { el, select } from "./dom.js";
 import { envelope } from "./envelope.js";
+import { produce } from "./produce.js";
 
 /** @param {string} source the record's topic @param {KafkaRecord} record not truncated */
 export async function resendDialog(source, record) {
@@ -19,13 +20,9 @@ export async function resendDialog(source, record) {
 
   const note = el("p", "muted", "The key, value and headers keep their exact bytes, whatever the topic's schema. The timestamp is new.");
   const fields = [note, field("Topic", topic), field("Partition", partition)];
-  dialog(`Resend ${source}-${record.partition}, offset ${record.offset}`, form("Send", fields, async () => {
-    const target = topic.value;
-    await post(path`topics/${target}/records`, { records: [{
-      ...envelope(record, { key: true, value: true }),
-      partition: partition.value ? partition.valueAsNumber : undefined,
-    }] });
-    toast(`Sent the record to ${target}`);
-  }));
+  dialog(`Resend ${source}-${record.partition}, offset ${record.offset}`, form("Send", fields, () => produce(topic.value, {
+    ...envelope(record, { key: true, value: true }),
+    partition: partition.value ? partition.valueAsNumber : undefined,
+  })));
   topic.focus();
 }

@@ -3,6 +3,7 @@
 import { action } from "./actions.js";
 import { get, path, post, request } from "./api.js";
 import { ChartView } from "./chart.js";
+import { fastForward } from "./clock.js";
 import { badge, el, empty, render } from "./dom.js";
 import { number } from "./format.js";
 import { groupBadges, membersCard, waitingRows } from "./members.js";
@@ -25,7 +26,7 @@ export function rebalancesView(id, signal) {
   const content = el("div", { className: "stack", hidden: true },
     el("div", "row", title, el("div", "row push", picker,
       action("Rebalance", "this group", () => post(path`groups/${id}/rebalance`)),
-      action("Fast-forward 1 min", "to expire paused members", () => post("clock/fast-forward", { duration: "1m" })),
+      action("Fast-forward 1 min", "to expire paused members", () => fastForward("1m")),
       action("Save chart", "as an HTML file", () => download(id)))),
     chart.node, members.node, chart.list);
 

@@ -2,7 +2,7 @@
 
 import { refresh } from "./actions.js";
 import { get, path } from "./api.js";
-import { badge, card, el, empty, render, table } from "./dom.js";
+import { badge, card, el, empty, passes, render, table } from "./dom.js";
 import { number } from "./format.js";
 import { payloadBlock } from "./payload.js";
 import { keptInURL, parseURL } from "./url.js";
@@ -29,7 +29,7 @@ export function subjectsView() {
       render(address, url ?? "");
       const shown = url ? list.node : off;
       if (content.firstChild !== shown) content.replaceChildren(shown);
-      list.update(subjects.filter((s) => s.name.includes(filter.value.trim())));
+      list.update(subjects.filter((s) => passes(filter, s.name)));
     },
   };
 }

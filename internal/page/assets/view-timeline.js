@@ -1,7 +1,7 @@
 // The most recent events of all groups and of the cluster.
 
 import { get, path } from "./api.js";
-import { badge, el, empty, select, table } from "./dom.js";
+import { badge, el, empty, passes, select, table } from "./dom.js";
 import { elapsed, partitions } from "./format.js";
 import { keptInURL } from "./url.js";
 
@@ -34,9 +34,8 @@ export function timelineView() {
   let next = 0;
   let startedAt = "";
   const show = () => {
-    const text = filter.value.trim().toLowerCase();
     const shown = events.filter((e) => kinds.value === "all" || e.kind !== "committed");
-    list.update(text ? shown.filter((e) => `${e.group} ${e.client_id} ${e.kind} ${details(e)}`.toLowerCase().includes(text)) : shown);
+    list.update(filter.value ? shown.filter((e) => passes(filter, `${e.group} ${e.client_id} ${e.kind} ${details(e)}`)) : shown);
   };
   const filter = keptInURL("filter", el("input", { type: "search", className: "push", placeholder: "Filter events", ariaLabel: "Filter events", oninput: show }));
   const kinds = keptInURL("events", select("Commits", { changes: "Without commits", all: "With commits" }));

@@ -2,22 +2,23 @@
 
 import { dialog, field, form } from "./actions.js";
 import { get, path, post } from "./api.js";
-import { badge, el, empty, table } from "./dom.js";
+import { badge, el, empty, passes, table } from "./dom.js";
 import { bytes, number } from "./format.js";
 import { keptInURL } from "./url.js";
 
 function createDialog() {
   const name = el("input", { name: "name", required: true, size: 40 });
   const partitions = el("input", { type: "number", min: "1", value: "1", required: true });
-  dialog("New topic", form("Create", [field("Name", name), field("Partitions", partitions)],
-    () => post("topics", { name: name.value.trim(), partitions: partitions.valueAsNumber })));
+  const replicas = el("input", { type: "number", name: "replicas", min: "1", placeholder: "default" });
+  dialog("New topic", form("Create", [field("Name", name), field("Partitions", partitions), field("Replicas", replicas)],
+    () => post("topics", { name: name.value.trim(), partitions: partitions.valueAsNumber, replicas: replicas.value ? replicas.valueAsNumber : undefined })));
 }
 
 /** @returns {View} */
 export function topicsView() {
   /** @type {TopicSummary[]} */
   let topics = [];
-  const show = () => list.update(topics.filter((t) => t.name.includes(filter.value.trim())).sort((a, b) => Number(a.internal) - Number(b.internal)));
+  const show = () => list.update(topics.filter((t) => passes(filter, t.name)).sort((a, b) => Number(a.internal) - Number(b.internal)));
   const filter = keptInURL("filter", el("input", { type: "search", placeholder: "Filter topics", ariaLabel: "Filter topics", oninput: show }));
   const list = table(["Topic", ">Partitions", ">Records", ">Size"], (/** @type {TopicSummary} */ t) => [
     el("span", {}, el("a", { href: path`#/topics?name=${t.name}` }, t.name), " ", t.internal && badge("internal")),
