@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/web"
 )
 
 func helpOf(t *testing.T, line string) string {
@@ -33,4 +35,20 @@ func TestEachSubcommandHasItsOwnHelp(t *testing.T) {
 	require.Contains(t, help, "KAFKA_BOOTSTRAP_SERVERS")
 	require.Contains(t, help, "\n  -topic ")
 	require.NotContains(t, help, server.DefaultPageAddr)
+}
+
+func TestHelpShowsHowToReplayATopic(t *testing.T) {
+	t.Parallel()
+	_, line, _ := strings.Cut(helpOf(t, "-h"), "To replay the topic orders")
+	_, line, _ = strings.Cut(line, "fakekafka ")
+	line, _, _ = strings.Cut(line, "\n")
+
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
+	page, err := web.Listen(k, "127.0.0.1:0")
+	require.NoError(t, err)
+	defer page.Close()
+	k.Topic("orders").Produce(fakekafka.V("a"))
+	k.Group("billing").SetCommitted("orders", map[int32]int64{0: 1})
+	require.Zero(t, run(t.Context(), strings.Fields(line+" -http "+page.URL()), t.Output(), t.Output()))
+	k.Group("billing").RequireCommitted(t, "orders", 0, 0)
 }

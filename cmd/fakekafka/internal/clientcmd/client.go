@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const (
@@ -81,7 +83,9 @@ func (c *client) call(ctx context.Context, method, path string, body []byte, int
 	if err != nil {
 		return fmt.Errorf("lost the connection to %s: %w", c.base, err)
 	}
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode == http.StatusNoContent {
+		return nil
+	} else if response.StatusCode != http.StatusOK {
 		failure := &apiError{status: response.StatusCode, Message: response.Status}
 		_ = json.Unmarshal(content, failure)
 		return failure
@@ -89,10 +93,20 @@ func (c *client) call(ctx context.Context, method, path string, body []byte, int
 	return json.Unmarshal(content, into)
 }
 
+// post is call with a body that it converts to JSON.
+func (c *client) post(ctx context.Context, path string, body map[string]any, into any) error {
+	text, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+	return c.call(ctx, http.MethodPost, path, text, into)
+}
+
 // place names a topic and its broker, so that users see which cluster a command has reached.
 func (c *client) place(topic string) string { return topic + " on " + c.cluster.Brokers[0] }
 
 func topicPath(topic string) string { return "topics/" + pathSegment(topic) }
+func groupPath(group string) string { return "groups/" + pathSegment(group) }
 
 // pathSegment escapes a name. That includes dots, because "." and ".." are valid group IDs.
 func pathSegment(name string) string { return strings.ReplaceAll(url.PathEscape(name), ".", "%2E") }
@@ -108,6 +122,7 @@ type topicInfo struct {
 	Records        int64             `json:"records"`
 	Bytes          int64             `json:"bytes"`
 	PartitionCount int32             `json:"partition_count"`
+	Replicas       int               `json:"replicas"`
 	Subjects       map[string]string `json:"subjects"`
 	Partitions     []struct {
 		Partition int32 `json:"partition"`
@@ -117,7 +132,24 @@ type topicInfo struct {
 		End       int64 `json:"end_offset"`
 		Records   int64 `json:"records"`
 		Bytes     int64 `json:"bytes"`
+
+		Unreplicated int64 `json:"unreplicated"`
 	} `json:"partitions"`
+}
+
+// unreadable describes the records above the high watermarks, or returns "". If only is not nil, it
+// selects a partition.
+func (t topicInfo) unreadable(only *int32) string {
+	var partitions []int32
+	for _, p := range t.Partitions {
+		if p.Unreplicated > 0 && (only == nil || *only == p.Partition) {
+			partitions = append(partitions, p.Partition)
+		}
+	}
+	if len(partitions) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("too few replicas have the newest records of %s %s; start the stopped brokers, or lower min.insync.replicas", t.Name, textfmt.Ranges(partitions))
 }
 
 func (c *client) describe(ctx context.Context, topic string) (info topicInfo, err error) {

@@ -3,6 +3,7 @@
 package clientcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -56,9 +57,9 @@ func Lookup(name string) *Command {
 	case "consume":
 		c.Intro, c.action = consumeIntro, new(consumer)
 	case "topics":
-		c.Intro, c.action = topicsIntro, &inspector{command: name, list: listTopics, describe: describeTopic}
+		c.Intro, c.action = topicsIntro, &inspector{command: name, list: listTopics, describe: describeTopic, verbs: topicVerbs(c.Flags)}
 	case "groups":
-		c.Intro, c.action = groupsIntro, &inspector{command: name, list: listGroups, describe: describeGroup}
+		c.Intro, c.action = groupsIntro, &inspector{command: name, list: listGroups, describe: describeGroup, verbs: groupVerbs(c.Flags)}
 	default:
 		return nil
 	}
@@ -120,6 +121,17 @@ func partitionFlag(fs *flag.FlagSet, p **int32, usage string) {
 	})
 }
 
+// positiveFlag defines a flag for a number of 1 or more.
+func positiveFlag(fs *flag.FlagSet, n *int64, name, usage string) {
+	fs.Func(name, usage, func(value string) error {
+		var ok bool
+		if *n, ok = parseCount(value, 64); !ok || *n == 0 {
+			return errors.New("expected a number of 1 or more")
+		}
+		return nil
+	})
+}
+
 // separatorFlag defines -key-separator. It accepts \t, because a tab is hard to type in a shell.
 func separatorFlag(fs *flag.FlagSet, separator *string, usage string) {
 	fs.Func("key-separator", usage, func(value string) error {
@@ -134,4 +146,12 @@ func separatorFlag(fs *flag.FlagSet, separator *string, usage string) {
 func parseCount(text string, bits int) (int64, bool) {
 	n, err := strconv.ParseInt(text, 10, bits)
 	return n, err == nil && n >= 0
+}
+
+// joinErrors is [errors.Join] for one line.
+func joinErrors(first, second error) error {
+	if first == nil || second == nil {
+		return cmp.Or(first, second)
+	}
+	return fmt.Errorf("%w; %w", first, second)
 }

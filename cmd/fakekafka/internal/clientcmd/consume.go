@@ -1,6 +1,7 @@
 package clientcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -10,7 +11,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -18,7 +18,8 @@ import (
 
 const consumeIntro = `fakekafka consume prints the records of a topic of a running fakekafka, and
 stops at the end that it found at its start. It joins no group and commits
-nothing. Records of the schema registry's serializers are printed as JSON.
+nothing. It fails if it cannot read all of them, as after a broker's stop.
+Records of the schema registry's serializers are printed as JSON.
 
 Usage:
   fakekafka consume [flags] TOPIC
@@ -50,13 +51,7 @@ type consumer struct {
 
 func (c *consumer) register(fs *flag.FlagSet) {
 	fs.BoolVar(&c.follow, "follow", false, "wait for new records instead of stopping at the end")
-	fs.Func("count", "stop after this `number` of records", func(value string) error {
-		var ok bool
-		if c.count, ok = parseCount(value, 64); !ok || c.count == 0 {
-			return errors.New("expected a number of 1 or more")
-		}
-		return nil
-	})
+	positiveFlag(fs, &c.count, "count", "stop after this `number` of records")
 	fs.Func("timeout", "stop after this `duration`; with -count, wait that long for the records, and then fail", func(value string) (err error) {
 		if c.timeout, err = time.ParseDuration(value); err != nil || c.timeout <= 0 {
 			return errors.New("expected a duration such as 30s")
@@ -78,30 +73,22 @@ func (c *consumer) register(fs *flag.FlagSet) {
 
 // parseStart converts the value of -from to a parameter of the HTTP API.
 func parseStart(value string, now time.Time) (url.Values, error) {
-	at := func(t time.Time) url.Values { return url.Values{"time": {fmt.Sprint(t.UnixMilli())}} }
-	switch value {
-	case "beginning", "earliest":
-		return nil, nil
-	case "end", "latest":
-		return url.Values{"offset": {"end"}}, nil
-	}
-	if offset, ok := parseCount(value, 64); ok && offset >= 1e12 {
-		return nil, fmt.Errorf("a number is an offset; write the time as %s", time.UnixMilli(offset).UTC().Format(time.RFC3339Nano))
-	} else if ok {
-		return url.Values{"offset": {value}}, nil
-	}
 	if lastRecords(value) > 0 {
 		return url.Values{"offset": {value}}, nil
 	}
-	if age, err := time.ParseDuration(value); err == nil {
-		return at(now.Add(-age.Abs())), nil
+	switch p, ok := parsePosition(value, now); {
+	case !ok:
+		return nil, errors.New("expected beginning, end, an offset, -N for the last N records, " + timeForms)
+	case p.offset >= 1e12:
+		return nil, notATime(time.UnixMilli(p.offset))
+	case p.kind == atEnd:
+		return url.Values{"offset": {"end"}}, nil
+	case p.kind == atOffset:
+		return url.Values{"offset": {value}}, nil
+	case p.kind == atTime:
+		return url.Values{"time": {fmt.Sprint(p.time.UnixMilli())}}, nil
 	}
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly} {
-		if t, err := time.ParseInLocation(layout, strings.Replace(value, " ", "T", 1), now.Location()); err == nil {
-			return at(t), nil
-		}
-	}
-	return nil, errors.New("expected beginning, end, an offset, -N for the last N records, a time such as 2026-01-02T15:04:05Z, or an age such as 10m")
+	return nil, nil
 }
 
 // lastRecords returns N for the offset -N, and 0 for any other.
@@ -144,18 +131,17 @@ func (c *consumer) run(ctx context.Context, env Env, client *client, topic strin
 	}
 	r := &reading{consumer: c, env: env, client: client, topic: topic, printer: newPrinter(env, c.format)}
 	switch err := r.read(ctx); {
-	case err == nil:
-		return nil
 	case isBrokenPipe(err) || context.Cause(ctx) == errOutputClosed: // as under "head"
 		return nil
+	case err == nil:
 	case ctx.Err() != context.DeadlineExceeded:
 		return err
 	case c.count > 0:
-		return fmt.Errorf("found %d of %s in %s within %s", r.printed, textfmt.Count(int(c.count), "record"), client.place(topic), c.timeout)
+		return joinErrors(fmt.Errorf("found %d of %s in %s within %s", r.printed, textfmt.Count(int(c.count), "record"), client.place(topic), c.timeout), r.gaps(ctx))
 	case !c.follow:
 		return fmt.Errorf("did not reach the end of %s within %s", client.place(topic), c.timeout)
 	}
-	return nil
+	return r.gaps(ctx)
 }
 
 // reading is one run of a consumer.
@@ -168,8 +154,9 @@ type reading struct {
 	cursor  string // empty before the first page
 	printed int64
 
-	snapshot     *snapshot // nil with -follow, and if one page has all records
-	warnedOfLoss bool
+	snapshot   *snapshot // nil with -follow, and if one page has all records
+	loss       string    // the first one that the snapshot has found
+	unreadable string    // the records that it could not read when it began
 }
 
 // page is a response with records.
@@ -199,6 +186,21 @@ func (r *reading) read(ctx context.Context) error {
 	}
 }
 
+// gaps returns an error if the output lacks records that it should have.
+func (r *reading) gaps(ctx context.Context) error {
+	if r.follow { // it has read what has become readable since
+		info, _ := r.client.describe(context.WithoutCancel(ctx), r.topic)
+		r.unreadable = info.unreadable(r.partition)
+	}
+	switch {
+	case r.loss != "":
+		return fmt.Errorf("the output is incomplete, because %s while consume was reading", r.loss)
+	case r.unreadable != "" && r.remaining() > 0:
+		return fmt.Errorf("the output is incomplete, because %s", r.unreadable)
+	}
+	return nil
+}
+
 func (r *reading) readTopic(ctx context.Context) error {
 	if err := r.findTopic(ctx); err != nil {
 		return err
@@ -216,6 +218,9 @@ func (r *reading) readTopic(ctx context.Context) error {
 		case !announced:
 			announced = true
 			r.env.note("waiting for new records in %s", r.client.place(r.topic))
+			if r.unreadable != "" {
+				r.env.note("warning: %s", r.unreadable)
+			}
 		}
 		_, err = r.printPage(ctx, "wait/records", url.Values{"timeout": {waitTimeout.String()}})
 		if err != nil && statusOf(err) != http.StatusConflict { // a timeout, or a reset that the next page reports
@@ -227,8 +232,8 @@ func (r *reading) readTopic(ctx context.Context) error {
 
 // findTopic checks that the topic exists. With -follow it waits for the topic's first record.
 func (r *reading) findTopic(ctx context.Context) error {
-	_, err := r.client.describe(ctx, r.topic)
-	if statusOf(err) != http.StatusNotFound {
+	info, err := r.client.describe(ctx, r.topic)
+	if r.unreadable = info.unreadable(r.partition); statusOf(err) != http.StatusNotFound {
 		return err
 	}
 	if !r.follow {
@@ -298,16 +303,13 @@ func (r *reading) limit(p *page, now topicInfo) error {
 	if r.snapshot == nil {
 		r.snapshot = newSnapshot(now, r.committed)
 	}
-	if loss := r.snapshot.loss(p, now); loss != "" && !r.warnedOfLoss {
-		r.warnedOfLoss = true
-		r.env.note("warning: the output is incomplete, because %s while consume was reading", loss)
-	}
+	r.loss = cmp.Or(r.loss, r.snapshot.loss(p, now))
 	return r.snapshot.advance(p)
 }
 
 // explainEnd says why the output may be shorter than the user expects.
 func (r *reading) explainEnd(ctx context.Context) {
-	if r.printed == 0 {
+	if r.printed == 0 && r.unreadable == "" {
 		r.env.note("found no records in %s", r.client.place(r.topic))
 		if n := lastRecords(r.start.Get("offset")); n > 0 && r.search != "" {
 			r.env.note("with this -from, the search covers only the last %s of each partition", textfmt.Count(int(n), "record"))

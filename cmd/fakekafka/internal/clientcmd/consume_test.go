@@ -97,12 +97,12 @@ func (w *interrupter) Write(b []byte) (int, error) {
 }
 
 // consumeDuring returns the values and the notes of a consume that must succeed.
-func (f fixture) consumeDuring(t *testing.T, line string, before func(page int)) (values []string, notes string) {
+func (f fixture) consumeDuring(t *testing.T, line string, before func(page int)) (values []string, notes string, err error) {
 	t.Helper()
 	out, stderr, c := &interrupter{before: before}, new(strings.Builder), Lookup("consume")
 	require.NoError(t, c.Parse(strings.Fields(line)))
-	require.NoError(t, c.Run(t.Context(), Env{nil, out, stderr, func(string) string { return "" }, f.addr}))
-	return strings.Fields(out.String()), stderr.String()
+	err = c.Run(t.Context(), Env{nil, out, stderr, func(string) string { return "" }, f.addr})
+	return strings.Fields(out.String()), stderr.String(), err
 }
 
 // numbered returns n records whose values are a prefix and a number, and those values.
@@ -138,12 +138,13 @@ func TestConsumeStopsAtTheEndThatItFound(t *testing.T) {
 			record := partitionlog.Record{Value: []byte(value), Timestamp: f.Now().UnixMilli()}
 			require.NoError(t, meta.ProduceInTransaction("t", 1, record, i == 0))
 		}
-		got, notes := f.consumeDuring(t, "t "+flags, func(page int) {
+		got, notes, err := f.consumeDuring(t, "t "+flags, func(page int) {
 			require.Less(t, page, 10, "the producer is faster than consume")
 			require.NoError(t, topic.AddPartitions(1))
 			require.NoError(t, topic.Produce(later...))
 			require.NoError(t, topic.Produce(fakekafka.V("v-later").On(2), fakekafka.V("v-later").On(3)))
 		})
+		require.NoError(t, err, flags)
 		require.Equal(t, want, got, flags)
 		require.NotContains(t, notes, "warning", flags)
 	}
@@ -158,25 +159,50 @@ func TestConsumeReadsPagesOfACompactedTopic(t *testing.T) {
 	require.NoError(t, topic.Produce(records[500:1500]...))
 	require.NoError(t, topic.Compact())
 	require.NoError(t, topic.DeleteRecords(0, 100))
-	got, notes := f.consumeDuring(t, "t", func(int) {})
+	got, notes, err := f.consumeDuring(t, "t", func(int) {})
+	require.NoError(t, err)
 	require.Equal(t, slices.Concat(values[100:500], values[1500:], values[500:1500]), got)
 	require.Empty(t, notes)
 }
 
-func TestConsumeWarnsOfRecordsThatWereDeletedMeanwhile(t *testing.T) {
+func TestConsumeFailsIfRecordsWereDeletedMeanwhile(t *testing.T) {
 	t.Parallel()
 	records, values := numbered("v", 3*pageSize)
 	for _, deleted := range []int{pageSize, pageSize + 1, len(records)} {
 		f := start(t, fakekafka.Topic("t", 1))
 		require.NoError(t, f.Topic("t").Produce(records...))
-		got, notes := f.consumeDuring(t, "t", func(int) { require.NoError(t, f.Topic("t").DeleteRecords(0, int64(deleted))) })
+		got, notes, err := f.consumeDuring(t, "t", func(int) { require.NoError(t, f.Topic("t").DeleteRecords(0, int64(deleted))) })
 		require.Equal(t, slices.Concat(values[:pageSize], values[deleted:]), got)
 		if deleted == pageSize { // all of those were printed
+			require.NoError(t, err)
 			require.Empty(t, notes)
 		} else {
-			require.Contains(t, notes, "the output is incomplete, because records from offset 1000 of t-0 were deleted")
+			require.ErrorContains(t, err, "the output is incomplete, because records from offset 1000 of t-0 were deleted")
 		}
 	}
+}
+
+func TestConsumeFailsIfAPartitionHasUnreadableRecords(t *testing.T) {
+	t.Parallel()
+	f := start(t, fakekafka.Brokers(3), fakekafka.Topic("t", 3))
+	produce := func() {
+		require.NoError(t, f.Topic("t").Produce(fakekafka.V("a").On(0), fakekafka.V("b").On(1), fakekafka.V("c").On(2)))
+	}
+	produce()
+	require.NoError(t, f.Broker(2).Stop())
+	require.Len(t, f.output(t, "consume t"), 3*2, "a partition without a leader can be whole")
+
+	produce()
+	for _, flags := range []string{"", "-committed", "-from -1", "-partition 1", "-count 6", "-follow -timeout 10ms"} {
+		f.fails(t, "consume t "+flags, "too few replicas have the newest records of t 1;")
+	}
+	out, _, _ := f.run(t, "", "consume t")
+	require.Len(t, out, 5*2)
+	require.Len(t, f.output(t, "consume t -partition 2"), 2*2)
+	require.Len(t, f.output(t, "consume t -count 5"), 5*2)
+
+	require.NoError(t, f.Broker(2).Start())
+	require.Len(t, f.output(t, "consume t"), 6*2)
 }
 
 func TestSnapshotNoticesTruncation(t *testing.T) {

@@ -14,15 +14,20 @@ import (
 
 const groupsIntro = `fakekafka groups lists the groups of a running fakekafka with their lag. With a
 name, it shows that group's members, their assignments and the lag of each
-partition.
+partition. The verbs change a group that has no members.
 
 Usage:
   fakekafka groups [flags] [NAME]
+  fakekafka groups seek NAME -to POSITION   Reset its offsets, and print the old
+                                            and the new ones.
+  fakekafka groups delete NAME...           Delete groups with their offsets.
 
 Examples:
   fakekafka groups
   fakekafka groups billing
   fakekafka groups billing -json
+  fakekafka groups seek billing -to start -topic orders
+  fakekafka groups seek billing -to 10m -dry-run
 
 Flags:
 `
@@ -81,7 +86,7 @@ func listGroups(ctx context.Context, in *inspection) error {
 
 func describeGroup(ctx context.Context, in *inspection, name string) error {
 	var g groupInfo
-	path := "groups/" + pathSegment(name)
+	path := groupPath(name)
 	if !in.json {
 		path += "?for=page" // adds Disconnected, which is not part of the public JSON
 	}
@@ -145,12 +150,16 @@ func (g groupInfo) addOffsets(t *tables) {
 	}
 	t.start("TOPIC", "PARTITION", position, "END", "LAG", "CLIENT")
 	for _, o := range g.Offsets {
-		committed := ""
-		if o.Committed != nil {
-			committed = fmt.Sprint(*o.Committed)
-		}
-		t.row(o.Topic, o.Partition, committed, o.End, o.Lag, display.Bounded(strings.Join(o.Owners, ",")))
+		t.row(o.Topic, o.Partition, offsetCell(o.Committed), o.End, o.Lag, display.Bounded(strings.Join(o.Owners, ",")))
 	}
+}
+
+// offsetCell formats an offset that may be missing.
+func offsetCell(offset *int64) string {
+	if offset == nil {
+		return ""
+	}
+	return fmt.Sprint(*offset)
 }
 
 // status returns the member's state in the coordinator, unless its client is known to be inactive.

@@ -31,6 +31,7 @@ func usageHint(command, verb string) string {
 }
 
 // verbHint returns the equivalent of a verb after "topics" or "groups", or "" for another word.
+// Other tools write some verbs as flags.
 func verbHint(command, verb string) string {
 	switch verb {
 	case "list", "ls":
@@ -39,14 +40,23 @@ func verbHint(command, verb string) string {
 		return fmt.Sprintf("to describe one, use: fakekafka %s NAME", command)
 	case "produce", "consume":
 		return fmt.Sprintf("use: fakekafka %s TOPIC", verb)
-	case "create":
-		if command == "topics" {
-			return "create a topic on the broker's web page, or start the broker with -topic NAME:PARTITIONS"
-		}
-	case "delete", "alter", "alter-config", "add-partitions", "seek", "reset-offsets":
-		return fmt.Sprintf("change %s on the broker's web page or with its HTTP API", command)
+	case "delete":
+		return fmt.Sprintf("use: fakekafka %s delete NAME...", command)
 	case "help":
 		return fmt.Sprintf("use: fakekafka %s -help", command)
+	}
+	switch command + " " + verb {
+	case "topics create", "topics replication-factor", "topics topic-config":
+		return "use: fakekafka topics create " + createUsage
+	case "topics add-partitions", "topics alter", "topics grow":
+		return "to add partitions, use: fakekafka topics add-partitions " + addPartitionsUsage
+	case "topics empty", "topics trim-prefix", "topics trim", "topics purge":
+		return "to delete all records, use: fakekafka topics empty NAME..."
+	case "topics alter-config":
+		return "change a config on the broker's web page or with its HTTP API"
+	case "groups seek", "groups reset", "groups reset-offsets", "groups execute", "groups topics", "groups all-topics",
+		"groups to-earliest", "groups to-latest", "groups to-offset", "groups to-datetime", "groups by-duration":
+		return "to reset offsets, use: fakekafka groups seek " + seekUsage
 	}
 	return ""
 }

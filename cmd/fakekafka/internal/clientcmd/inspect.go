@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -15,30 +16,45 @@ type inspector struct {
 	command  string
 	list     func(context.Context, *inspection) error
 	describe func(ctx context.Context, in *inspection, name string) error
-	json     bool
+	verbs    []verb
+
+	flags *flag.FlagSet
+	json  bool
+	verb  *verb    // nil to list or describe
+	names []string // after the verb
 }
 
 func (i *inspector) register(fs *flag.FlagSet) {
+	i.flags = fs
 	fs.BoolVar(&i.json, "json", false, "print one JSON object instead of tables")
 }
 
-func (i *inspector) check(args []string) (string, error) {
-	switch {
-	case len(args) == 0:
-		return "", nil
-	case len(args) > 1:
-		return "", fmt.Errorf("%s takes at most one name; %s", i.command, usageHint(i.command, args[0]))
-	case args[0] == "":
-		return "", fmt.Errorf("the name is empty; %s", usageHint(i.command, ""))
+func (i *inspector) check(args []string) (name string, _ error) {
+	if len(args) > 1 { // a verb alone is the name of a topic or a group
+		i.verb, i.names = i.verbNamed(args[0]), args[1:]
 	}
-	return args[0], nil
+	switch {
+	case slices.Contains(args, ""):
+		return "", fmt.Errorf("the name is empty; %s", usageHint(i.command, args[0]))
+	case len(args) > 1 && i.verb == nil:
+		return "", fmt.Errorf("%s takes at most one name; %s", i.command, usageHint(i.command, args[0]))
+	case len(args) == 1:
+		name = args[0]
+	}
+	if err := i.checkFlags(); err != nil || i.verb == nil || i.verb.check == nil {
+		return name, err
+	}
+	return "", i.verb.check(i.names)
 }
 
 func (i *inspector) run(ctx context.Context, env Env, c *client, name string) (err error) {
 	in := &inspection{client: c, env: env, json: i.json, fields: map[string]json.RawMessage{}}
-	if name == "" {
+	switch {
+	case i.verb != nil:
+		err = i.runVerb(ctx, in)
+	case name == "":
 		err = i.list(ctx, in)
-	} else {
+	default:
 		err = i.describe(ctx, in, name)
 	}
 	// A word such as "list" is also a valid name, so it counts as a verb only after the lookup.
@@ -83,6 +99,11 @@ func (in *inspection) get(ctx context.Context, path string, into any) error {
 		return err
 	}
 	return json.Unmarshal(response, into)
+}
+
+// named returns a topic or a group with its broker, so that users see which cluster they have changed.
+func (in *inspection) named(kind, name string) string {
+	return in.client.place(fmt.Sprintf("%s %q", kind, display.Bounded(name)))
 }
 
 func (in *inspection) printJSON() error {

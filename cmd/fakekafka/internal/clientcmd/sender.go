@@ -2,7 +2,6 @@ package clientcmd
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -164,7 +163,7 @@ func (s *sender) prepareTopic() error {
 		return nil
 	}
 	s.created = needed
-	err := s.client.call(s.ctx, http.MethodPost, topicPath(s.topic)+"/partitions", fmt.Appendf(nil, `{"count":%d}`, needed), new(topicInfo))
+	err := s.client.post(s.ctx, topicPath(s.topic)+"/partitions", map[string]any{"count": needed}, new(topicInfo))
 	if err == nil {
 		s.env.note("topic %q now has %d partitions", s.topic, needed)
 	} else if statusOf(err) == http.StatusConflict { // someone else has added more
@@ -183,8 +182,7 @@ func (s *sender) createIfMissing(partitions int32) error {
 	if !s.client.cluster.AutoCreateTopics {
 		return fmt.Errorf("auto.create.topics.enable is false, and %w", missing)
 	}
-	body, _ := json.Marshal(map[string]any{"name": s.topic, "partitions": partitions})
-	err := s.client.call(s.ctx, http.MethodPost, "topics", body, new(topicInfo))
+	err := s.client.post(s.ctx, "topics", map[string]any{"name": s.topic, "partitions": partitions}, new(topicInfo))
 	if err == nil {
 		s.created = partitions
 		hint := ""

@@ -10,15 +10,21 @@ import (
 )
 
 const topicsIntro = `fakekafka topics lists the topics of a running fakekafka. With a name, it shows
-that topic's partitions, offsets and configs.
+that topic's partitions, offsets and configs. The verbs change topics.
 
 Usage:
   fakekafka topics [flags] [NAME]
+  fakekafka topics create NAME...              Create topics.
+  fakekafka topics add-partitions NAME -num N  Add N partitions.
+  fakekafka topics empty NAME...               Delete all records. The configs
+                                               and the groups' offsets remain.
+  fakekafka topics delete NAME...              Delete topics.
 
 Examples:
   fakekafka topics
   fakekafka topics orders
   fakekafka topics orders -json
+  fakekafka topics create orders -p 6 -c retention.ms=3600000
 
 Flags:
 `
@@ -54,6 +60,7 @@ func describeTopic(ctx context.Context, in *inspection, name string) error {
 	t := &in.tables
 	t.start("TOPIC", topic.Name)
 	t.row("RECORDS", topic.Records)
+	t.row("REPLICAS", topic.Replicas)
 	for _, part := range sorted.Keys(topic.Subjects) {
 		t.row("SUBJECT", topic.Subjects[part])
 	}
@@ -74,5 +81,6 @@ func describeTopic(ctx context.Context, in *inspection, name string) error {
 		}
 	}
 	in.note = "the other configs have their defaults; -json prints all"
+	in.warning = topic.unreadable(nil)
 	return nil
 }

@@ -21,7 +21,12 @@ Usage:
   fakekafka produce TOPIC           Write standard input to a running broker.
   fakekafka consume TOPIC           Print its records.
   fakekafka topics [NAME]           Show its topics, offsets and configs.
+  fakekafka topics create|add-partitions|empty|delete NAME
+                                    Change a topic.
   fakekafka groups [NAME]           Show its groups, members and lag.
+  fakekafka groups seek NAME -to start|end|OFFSET|TIME
+                                    Reset a group's offsets.
+  fakekafka groups delete NAME      Delete a group.
   fakekafka repair [-dry-run] DIR   Make a damaged data directory usable again.
 
 Each subcommand has its own -help.
@@ -33,6 +38,10 @@ Examples:
   fakekafka -compose docker-compose.yml
   fakekafka run -topic orders -- pytest
   fakekafka explore -load in=orders.jsonl -out out -- python3 worker.py
+
+To replay the topic orders, stop the consumers of its group billing, run this,
+and start them again:
+  fakekafka groups seek billing -to start -topic orders
 `
 
 const runIntro = `fakekafka run starts a broker on a free port, runs a command, and stops the
