@@ -255,6 +255,7 @@ func FuzzReader(f *testing.F) {
 	for _, seed := range []string{
 		`"\ud83d\ude00\ud83d\u0041\ude00\/\b\f\n\r\t\"\\"`, `{ "a" : [ 1 , true , { "b" : null } ] , "c d":-1e3}`,
 		`[{"value":1,"headers":[{"key":"a","value":2}]},{"value_base64":"AA==","ts":1}]`,
+		"{\"a\":\"<\u2028\u2029\\u2028\\u00e9\",\"a\":1.50}",
 	} {
 		f.Add(seed)
 	}
@@ -277,5 +278,10 @@ func FuzzReader(f *testing.F) {
 		}
 		require.Equal(t, wantText, string(records[0].Value))
 		require.Equal(t, wantText, string(records[0].Key))
+		if line, err := records[0].MarshalJSON(); err == nil { // it fails beyond the limit of nesting
+			again, _, err := readAll(t, string(line), "envelopes")
+			require.NoError(t, err)
+			require.Equal(t, records, again)
+		}
 	})
 }

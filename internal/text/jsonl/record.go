@@ -3,8 +3,9 @@
 package jsonl
 
 import (
-	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"time"
 	"unicode/utf8"
@@ -105,9 +106,6 @@ func (r Record) MarshalJSON() ([]byte, error) {
 	for _, h := range r.Headers {
 		line.Headers = append(line.Headers, pairOf([]byte(h.Key), h.Value))
 	}
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	err := e.Encode(line)
-	return bytes.TrimSpace(b.Bytes()), err
+	hasJSON := r.KeyForm.IsJSON || r.ValueForm.IsJSON // an escape in it would change the record's bytes
+	return jsonv2.Marshal(line, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.EscapeForJS(!hasJSON))
 }
