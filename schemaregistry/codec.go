@@ -95,8 +95,10 @@ func encodeFramed(e *store.Entry, schema format.Schema, message string, in schem
 	if err != nil && !errors.Is(err, format.ErrTooLarge) {
 		switch asString, stringErr := encodeAsString(schema, message, in.Text, limit); {
 		case stringErr != nil && !errors.Is(stringErr, format.ErrTooLarge):
-		case isDocument(in, schema):
+		case in.IsJSON:
 			err = fmt.Errorf("%w; to write it as a string, put it in quotes", err)
+		case isDocument(in.Text, schema):
+			err = fmt.Errorf(`%w; text that looks like JSON is a string only with quotes of its own, as in "\"12\""`, err)
 		default:
 			payload, err = asString, stringErr
 		}
@@ -120,11 +122,10 @@ func encodeAsString(schema format.Schema, message string, text []byte, limit int
 	return schema.Encode(quoted, message, limit)
 }
 
-// isDocument reports whether input is meant as JSON. Text that looks like JSON is a document, perhaps a
+// isDocument reports whether text is meant as JSON. Text that looks like JSON is a document, perhaps a
 // faulty one, unless the schema has only strings.
-func isDocument(in schemas.Input, schema format.Schema) bool {
-	looksLikeJSON := isContainer(in.Text) || json.Valid(in.Text)
-	return in.IsJSON || (looksLikeJSON && !hasOnlyStrings(schema))
+func isDocument(text []byte, schema format.Schema) bool {
+	return (isContainer(text) || json.Valid(text)) && !hasOnlyStrings(schema)
 }
 
 func isContainer(text []byte) bool {

@@ -59,6 +59,7 @@ func TestAvroExtensionHoldsSchemasOrData(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
 		"visits.avro": "\ufeff\r\n// generated\r\n" + orderV1, "names-key.AVRO": `"string"`,
 		"container.avro": "Obj\x01\x04\x16avro.schema" + orderV1, "record.avro": "\x06o-1", "empty.avro": "",
+		"json.avro": `{"id":"o-1"}`, "quote.avro": "\"seventeen letters",
 	})
 	k, err := fk.New()
 	require.NoError(t, err)

@@ -299,6 +299,7 @@ func TestJSONThatDoesNotFitIsNoString(t *testing.T) {
 		require.Equal(t, c.isText, topic.Produce(fk.KV(c.json, c.json)) == nil, c.schema)
 		require.Equal(t, c.isText, topic.Load(strings.NewReader(`{"value":`+quoted+`}`)) == nil, c.schema)
 		require.NoError(t, topic.Produce(fk.JSON(quoted)), c.schema)
+		require.NoError(t, topic.Load(strings.NewReader(`{"value":`+strconv.Quote(quoted)+`}`)), c.schema)
 		for range topic.Records() {
 			topic.RequireRecords(t, fk.InOrder(fk.JSON(quoted)))
 		}

@@ -99,7 +99,8 @@ func (s *speller) Check(text []byte, subset bool) error {
 	return nil
 }
 
-// written returns the comparable form of the record that text would become, or nil.
+// written returns the comparable form of text under the schema, or nil. Text that does not fit as JSON
+// is taken for the content of a string.
 func (s *speller) written(text []byte) (_ []byte, asString bool) {
 	payload, err := s.schema.Encode(text, s.message(), format.NoLimit)
 	if err != nil && (!isContainer(text) || (s.decoded.IsString() && hasOnlyStrings(s.schema))) {

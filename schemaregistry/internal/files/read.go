@@ -23,22 +23,21 @@ const extensions = ".avsc, .avro, .proto or .json"
 
 func typeOf(path string) string { return typeByExtension[strings.ToLower(filepath.Ext(path))] }
 
-// isAvroData reports whether a file ends in .avro and does not start like a schema. Avro's binary files
-// have that extension too.
-func isAvroData(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(path), ".avro") {
+var errAvroData = errors.New("it has Avro data, not a schema")
+
+// hasAvroData reports whether a file ends in .avro and has data. Avro's data files, in binary or in
+// JSON, have that extension too.
+func hasAvroData(path string, text []byte) bool {
+	if !strings.EqualFold(filepath.Ext(path), ".avro") {
 		return false
 	}
-	f, err := os.Open(path)
-	if err != nil {
-		return false // read reports it
-	}
-	defer f.Close()
-	start, _ := io.ReadAll(io.LimitReader(textfile.NewReader(f), 4<<10))
-	return bytes.IndexAny(bytes.TrimSpace(start), `{["/`) != 0
+	text = bytes.TrimSpace(text)
+	definesType := bytes.IndexAny(text, "{[/") == 0 && bytes.Contains(text, []byte(`"type"`))
+	namesTypes := bytes.IndexAny(text, `"[`) == 0 && json.Valid(text)
+	return !definesType && !namesTypes
 }
 
-// expand returns the schema files in a directory and below it, except hidden ones.
+// expand returns the schema files in a directory and below it, except hidden ones and Avro data.
 func expand(dir string) (paths []string, err error) {
 	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, e fs.DirEntry, err error) error {
 		switch hidden := err == nil && path != "." && strings.HasPrefix(e.Name(), "."); {
@@ -46,8 +45,10 @@ func expand(dir string) (paths []string, err error) {
 			return err
 		case hidden && e.IsDir():
 			return fs.SkipDir
-		case !hidden && !e.IsDir() && typeOf(path) != "" && !isAvroData(filepath.Join(dir, path)):
-			paths = append(paths, filepath.Join(dir, path))
+		case !hidden && !e.IsDir() && typeOf(path) != "":
+			if _, err := read(filepath.Join(dir, path)); err != errAvroData { // the caller reports other errors
+				paths = append(paths, filepath.Join(dir, path))
+			}
 		}
 		return nil
 	})
@@ -64,8 +65,6 @@ func read(path string) (store.Schema, error) {
 		return schema, errors.Unwrap(err)
 	} else if !info.Mode().IsRegular() || schema.Type == "" {
 		return schema, errors.New("it is not a file whose name ends in " + extensions)
-	} else if isAvroData(path) {
-		return schema, errors.New("it has Avro data, not a schema in JSON")
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -74,6 +73,8 @@ func read(path string) (store.Schema, error) {
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), format.MaxSchemaBytes+1))
 	switch {
+	case hasAvroData(path, text):
+		return schema, errAvroData
 	case err != nil:
 		return schema, err
 	case len(text) > format.MaxSchemaBytes:
