@@ -145,7 +145,8 @@ func (s *service) readCommands() (started *launch) {
 	return started
 }
 
-// readCommand collects the setup of one command, and returns the call in it that starts a broker, or nil.
+// readCommand collects the setup of one command, and returns the call in it that starts a broker,
+// or nil.
 func (s *service) readCommand(command []string) (started *launch) {
 	container := script.Container{Environ: s.environ(), Dir: s.WorkingDir, ReadFile: s.readFile, Budget: &s.project.commands}
 	err := container.Read(command, func(c script.Call) {

@@ -17,18 +17,20 @@ func (s *service) preStartHooks() (hooks []*service) {
 	return hooks
 }
 
-// readHooks adds the setup of the service's pre_start hooks to its own.
+// readHooks adds the setup of the service's pre_start hooks to its own, which follows it.
 func (s *service) readHooks() {
+	var actions []action
 	for _, hook := range s.hooks {
 		hook.image = parseImage(hook.Image)
 		hook.readCommand(hook.commandLine())
 		hook.warnIfSetupIsUnread()
-		s.setup.actions = append(s.setup.actions, hook.setup.actions...)
+		actions = append(actions, hook.setup.actions...)
 		s.setup.incomplete = s.setup.incomplete || hook.setup.incomplete
 		for _, m := range hook.messages {
 			s.log(m.level, "its pre_start hook: %s", m.text)
 		}
 	}
+	s.setup.actions = append(actions, s.setup.actions...)
 }
 
 // containers returns the service and its pre_start hooks.

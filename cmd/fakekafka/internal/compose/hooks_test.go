@@ -50,3 +50,10 @@ func TestPreStartHooksOfContainers(t *testing.T) {
 	require.Contains(t, plan.Services, Service{"app", Left, "except for its topic orders"})
 	require.Contains(t, log, "service app: in a container it cannot reach kafka")
 }
+
+func TestPreStartHookPrecedesItsService(t *testing.T) {
+	const create = "kafka-topics.sh --create --if-not-exists --topic a --partitions "
+	plan, _, err := load(t, Options{}, services(oneBroker, `init: {image: apache/kafka, command: `+create+`1, pre_start: [{command: `+create+`6}]}`))
+	require.NoError(t, err)
+	require.Equal(t, "kafka#1=9092 a:6:0", layout(plan))
+}
