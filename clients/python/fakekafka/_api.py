@@ -35,10 +35,13 @@ class API:
     def call(
         self, method: str, path: str, body: object = None, /, **query: object
     ) -> Any:
-        """Send a request. Only a failed condition raises AssertionError."""
+        """Send a request. Only a failed condition raises AssertionError.
+
+        A body of bytes is JSON already.
+        """
         if given := {name: v for name, v in query.items() if v is not None}:
             path += "?" + urlencode(given)
-        data = None if body is None else to_json(body).encode()
+        data = body if isinstance(body, bytes | None) else to_json(body).encode()
         status, result = self.send(method, path, data)
         if status >= 300:
             raise _ERRORS.get(status, RuntimeError)(error_text(result))

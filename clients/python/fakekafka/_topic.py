@@ -83,15 +83,17 @@ class Topic:
             shared["partition"] = partition
         records = [shared | _values.field("value", value) for value in values]
         produced = 0
-        for batch in _batches(records):
+        for count, body in _requests(records):
             try:
-                self._api.call("POST", self._path + "/records", {"records": batch})
-            except (ValueError, LookupError, AssertionError) as error:
-                if not produced:
-                    raise
-                message = f"after the first {produced} values were produced: {error}"
-                raise type(error)(message) from None
-            produced += len(batch)
+                self._api.call("POST", self._path + "/records", body)
+            except Exception as error:
+                if produced:
+                    error.add_note(
+                        f"The first {produced} values were produced. "
+                        f"Record 1 of the failed request is value {produced + 1}."
+                    )
+                raise
+            produced += count
 
     def records(self) -> list[Record]:
         """Return all records, and mark none."""
@@ -143,18 +145,14 @@ class Topic:
         return [parse_record(record) for record in result.get("records", ())]
 
 
-def _batches(records: list[dict[str, object]]) -> list[list[dict[str, object]]]:
-    """Split records into as few requests as the limits of the HTTP API allow."""
-    batches: list[list[dict[str, object]]] = [[]]
-    room = empty = _MAX_BYTES - len('{"records":[]}') + len(",")
-    for record in records:
-        size = len(_values.to_json(record).encode()) + len(",")
-        if batches[-1] and (size > room or len(batches[-1]) == _MAX_RECORDS):
-            batches.append([])
-            room = empty
-        batches[-1].append(record)
-        room -= size
-    return batches
+def _requests(records: list[dict[str, object]]) -> list[tuple[int, bytes]]:
+    """Return request bodies within the limits, each after its number of records."""
+    if len(records) <= _MAX_RECORDS:
+        body = _values.to_json({"records": records}).encode()
+        if len(body) <= _MAX_BYTES or len(records) == 1:
+            return [(len(records), body)]
+    middle = len(records) // 2
+    return _requests(records[:middle]) + _requests(records[middle:])
 
 
 def _expectation(expect: str, expected: tuple[Match | Data | None, ...]) -> object:

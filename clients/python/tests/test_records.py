@@ -337,6 +337,6 @@ def test_an_error_counts_the_values_of_earlier_requests(kafka: Broker) -> None:
     with pytest.raises(TypeError):
         orders.produce(*[large] * 9, {"value": object()})
     assert orders.records() == []
-    with pytest.raises(ValueError, match=r"first 8 values were produced: record 2"):
+    with pytest.raises(ValueError, match=r"record 5: .*\nThe first 5 values were"):
         orders.produce(*[large] * 9, large * 2)
-    assert len(orders.records()) == 8
+    assert len(orders.records()) == 5
