@@ -46,14 +46,11 @@ func (c *KafkaContainer) TLSConfig() (*tls.Config, error) {
 	if !c.options.tls {
 		return nil, errNoTLS
 	}
-	trusting := c.Fakekafka().ClientTLS()
-	if trusting == nil {
-		return nil, errors.New("the container was terminated")
-	}
-	return &tls.Config{RootCAs: trusting.RootCAs, MinVersion: tls.VersionTLS12}, nil
+	return &tls.Config{RootCAs: c.Fakekafka().ClientTLS().RootCAs, MinVersion: tls.VersionTLS12}, nil
 }
 
-// addTLS adds the listener of WithTLS. The variables may declare it too, with the same port and protocol.
+// addTLS adds the listener of WithTLS. The variables may declare it too, with the same port and
+// protocol.
 func addTLS(spec *clusterspec.Spec, env map[string]string) error {
 	for _, l := range strings.Split(strings.ReplaceAll(env["KAFKA_LISTENERS"], " ", ""), ",") {
 		if strings.HasPrefix(l, "SSL://") && !strings.HasSuffix(l, fmt.Sprint(":", tlsPort)) {
