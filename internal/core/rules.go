@@ -29,7 +29,8 @@ func (c *Cluster) WatchConnections(key wire.Key, group string, fn func(connectio
 	})
 }
 
-// ErrorCodes returns the errors that a rule can give an API without Forced, or nil if the API is not served.
+// ErrorCodes returns the errors that a rule can give an API without Forced, or nil if the API is
+// not served.
 func (c *Cluster) ErrorCodes(key wire.Key) []wire.Code {
 	return protocol.ErrorCodes(c.Options.Broker.Release, key)
 }

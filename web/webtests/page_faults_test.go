@@ -51,6 +51,10 @@ func TestPageAsksBeforeRetentionDeletes(t *testing.T) {
 	p.awaitText("Moved the clock by 99h")
 	require.Equal(t, "[1,0,1]", b.get("topics", "topics.#(internal==false)#.records"))
 	require.Equal(t, `["live"]`, b.get("groups", "groups.#.id"))
+
+	b.act("brokers/1/stop")
+	fastForward("300h")
+	p.awaitText("Fast-forward 300h?", "A broker is stopped")
 }
 
 func TestPageEndsTheDelayOfARemovedFault(t *testing.T) {
@@ -102,7 +106,7 @@ func TestPageSaysThatItBypassesFaults(t *testing.T) {
 	require.NotContains(t, produce("2"), "bypasses")
 	b.act("brokers/1/stop")
 	require.Contains(t, produce("3"), "stopped brokers")
-	p.awaitText("Too few replicas have the newest records of orders 2.")
+	p.awaitText("Too few replicas have the newest records of partition 2.")
 }
 
 func TestPageShowsStoppedBrokers(t *testing.T) {

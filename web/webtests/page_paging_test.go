@@ -95,6 +95,17 @@ func TestPageShowsWhatAnotherTabHasDeleted(t *testing.T) {
 	p.awaitKeys("order-2", "order-1")
 }
 
+func TestPageSearchShowsACompaction(t *testing.T) {
+	b := start(t, "-topic", "orders:1:compact")
+	b.produceOrders(1, 3)
+	b.produceOrders(1, 3)
+	p := open(t, b.pageURL+"/#/topics?name=orders&search=order")
+	p.awaitText("6 matches")
+	b.act("topics/orders/compact")
+	p.awaitText("3 matches")
+	p.awaitKeys(orders(3, 1)...)
+}
+
 func TestPageKeepsADraftAcrossARestart(t *testing.T) {
 	b := start(t, "-topic", "orders:1")
 	p := open(t, b.pageURL+"/#/topics?name=orders")

@@ -23,7 +23,7 @@ export class Browser {
   reading = new AbortController();
   loading = false;
   /** The partitions as of the last refresh, and the part of that state that new records do not change. */
-  shown = { all: "", starts: "" };
+  shown = { all: "", removed: "" };
   placeholder = el("div");
 
   search = keptInURL("search", el("input", { type: "search", placeholder: "Search keys, values, headers", ariaLabel: "Search" }));
@@ -91,13 +91,13 @@ export class Browser {
    * @param {Topic} topic
    */
   async update({ partitions, records }) {
-    const state = { all: JSON.stringify(partitions), starts: partitions.map((p) => p.start_offset).join() };
+    const state = { all: JSON.stringify(partitions), removed: partitions.map((p) => p.end_offset - p.records).join() };
     const wasEmptied = !records && partitions.some((p) => p.start_offset);
     render(this.placeholder, empty("No records", wasEmptied ? "All records of this topic have been deleted." : "Produce a record, or change the search."));
     if (this.loading || state.all === this.shown.all) return;
     // Repeating a search may read the whole topic, so first check only the new records.
     const { matches } = this;
-    if (matches && !this.undecided && state.starts === this.shown.starts) {
+    if (matches && !this.undecided && state.removed === this.shown.removed) {
       const query = this.query();
       const end = await query.skipToEnd(matches.resume).catch(() => ""); // the load shows an error that lasts
       if (query.signal.aborted) return;

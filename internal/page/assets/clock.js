@@ -22,9 +22,14 @@ export async function fastForward(duration) {
     await post("clock/fast-forward", { duration });
     toast(`Moved the clock by ${duration}`);
   };
-  /** @type {{topics: {name: string, records: number}[], groups: string[]}} */
-  const { topics, groups } = await get(path`page/expiring?duration=${duration}`);
-  if (!topics.length && !groups.length) return move();
-  confirmDialog("Fast-forward", duration, "Retention will delete this data, also from a data directory. You cannot undo that.", move,
+  /** @type {{topics: {name: string, records: number}[], groups: string[], incomplete: boolean}} */
+  const { topics, groups, incomplete } = await get(path`page/expiring?duration=${duration}`);
+  const hasLosses = topics.length > 0 || groups.length > 0;
+  if (!hasLosses && !incomplete) return move();
+  const consequence = [
+    hasLosses && "Retention will delete this data, also from a data directory. You cannot undo that.",
+    incomplete && "A broker is stopped, so the page cannot list which of its records and offsets retention will delete after it starts.",
+  ];
+  confirmDialog("Fast-forward", duration, consequence.filter(Boolean).join(" "), move,
     ...listing("Records", topics.map((t) => `${t.name} (${count(t.records, "record")})`)), ...listing("Committed offsets of groups", groups));
 }

@@ -59,7 +59,7 @@ export function topicView(name, signal) {
       render(note, `JSON is encoded under ${subjects.join(" and ")}. Base64 is stored as it is.`);
       const held = topic.partitions.filter((p) => p.unreplicated).map((p) => p.partition);
       unreadable.hidden = !held.length;
-      render(unreadable, `Too few replicas have the newest records of ${partitionList({ [name]: held })}. Neither consumers nor this page can read them yet.`);
+      render(unreadable, `Too few replicas have the newest records of ${partitionList({ [held.length > 1 ? "partitions" : "partition"]: held })}. Neither consumers nor this page can read them yet.`);
       consumers.update(groups);
       consumers.node.hidden = Boolean(gap) && !groups.length;
       render(groupsGap, !!gap && empty("Groups may be missing", gap));

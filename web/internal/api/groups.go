@@ -171,13 +171,15 @@ func (s *server) topicGroups(r *http.Request) (any, error) {
 	return object{"groups": list}, nil
 }
 
+const stopAdvice = "stop the consumers first; a killed one remains a member until its session times out, or until you evict it on the web page"
+
 func (s *server) deleteGroup(r *http.Request) (any, error) {
 	g, err := s.group(r)
 	if err != nil {
 		return nil, err
 	}
 	if len(g.State().Members) > 0 {
-		return nil, conflict(errors.New("the group has members; stop the consumers first"))
+		return nil, conflict(errors.New("the group has members; " + stopAdvice))
 	}
 	return nil, conflict(s.core.DeleteGroup(g.ID()))
 }

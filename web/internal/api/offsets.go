@@ -105,7 +105,7 @@ func (s *server) resetOffsets(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	} else if len(state.Members) > 0 {
-		return nil, conflict(errors.New("the group has members, which would overwrite the offsets; stop the consumers first"))
+		return nil, conflict(errors.New("the group has members, which would overwrite the offsets; " + stopAdvice))
 	}
 	before := s.describeGroup(g).Offsets
 	topics := []string{s.k.Name(reset.Topic)}

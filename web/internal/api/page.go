@@ -23,7 +23,8 @@ func (s *server) pageRoutes() map[string]endpoint {
 	}
 }
 
-// expiring lists the records and offsets that retention can delete during a fast-forward.
+// expiring lists the records and offsets that retention can delete during a fast-forward. It
+// cannot see the groups and the newest records of a stopped broker.
 func (s *server) expiring(r *http.Request) (any, error) {
 	q := parseQuery(r, "duration")
 	d, err := parseDuration("duration", q.Get("duration"))
@@ -39,7 +40,7 @@ func (s *server) expiring(r *http.Request) (any, error) {
 		}
 	}
 	b.Loop.Inspect(func() { groups = append(groups, b.Groups.Expiring(until)...) })
-	return object{"topics": topics, "groups": groups}, nil
+	return object{"topics": topics, "groups": groups, "incomplete": len(s.stoppedBrokers()) > 0}, nil
 }
 
 // faultableRequests returns the errors that Kafka can return, by request.
