@@ -149,7 +149,15 @@ func (t topicInfo) unreadable(only *int32) string {
 	if len(partitions) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("too few replicas have the newest records of %s %s; start the stopped brokers, or lower min.insync.replicas", t.Name, textfmt.Ranges(partitions))
+	return "too few replicas have the newest records of " + partitionsOf(t.Name, partitions) + "; start the stopped brokers, or check min.insync.replicas"
+}
+
+// partitionsOf returns a text such as "partitions 0-2 of orders".
+func partitionsOf(topic string, partitions []int32) string {
+	if len(partitions) == 1 {
+		return fmt.Sprintf("partition %d of %s", partitions[0], topic)
+	}
+	return fmt.Sprintf("partitions %s of %s", textfmt.Ranges(partitions), topic)
 }
 
 func (c *client) describe(ctx context.Context, topic string) (info topicInfo, err error) {

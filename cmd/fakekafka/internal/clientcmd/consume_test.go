@@ -177,8 +177,22 @@ func TestConsumeFailsIfRecordsWereDeletedMeanwhile(t *testing.T) {
 			require.NoError(t, err)
 			require.Empty(t, notes)
 		} else {
-			require.ErrorContains(t, err, "the output is incomplete, because records from offset 1000 of t-0 were deleted")
+			require.ErrorContains(t, err, "the output is incomplete, because records of partition 0 of t were deleted")
 		}
+	}
+}
+
+func TestConsumeNamesEachPartitionThatLostRecords(t *testing.T) {
+	t.Parallel()
+	for _, flags := range []string{"", fmt.Sprint("-follow -count ", pageSize+1)} {
+		f := start(t, fakekafka.Topic("t", 3))
+		require.NoError(t, f.Topic("t").Produce(slices.Repeat([]fakekafka.Record{fakekafka.V("v")}, 6*pageSize)...))
+		_, _, err := f.consumeDuring(t, "t "+flags, func(int) {
+			for partition := range int32(3) {
+				require.NoError(t, f.Topic("t").DeleteRecords(partition, 2*pageSize-1))
+			}
+		})
+		require.ErrorContains(t, err, "records of partitions 0-2 of t were deleted", flags)
 	}
 }
 
@@ -194,7 +208,7 @@ func TestConsumeFailsIfAPartitionHasUnreadableRecords(t *testing.T) {
 
 	produce()
 	for _, flags := range []string{"", "-committed", "-from -1", "-partition 1", "-count 6", "-follow -timeout 10ms"} {
-		f.fails(t, "consume t "+flags, "too few replicas have the newest records of t 1;")
+		f.fails(t, "consume t "+flags, "too few replicas have the newest records of partition 1 of t;")
 	}
 	out, _, _ := f.run(t, "", "consume t")
 	require.Len(t, out, 5*2)
@@ -212,7 +226,7 @@ func TestSnapshotNoticesTruncation(t *testing.T) {
 		return info
 	}
 	s := newSnapshot(endingAt(9), false)
-	require.NoError(t, s.advance(&page{Resume: cursor.Cursor{Positions: []cursor.Position{{Offset: 5}}}.String()}))
-	require.Empty(t, s.loss(new(page), endingAt(9)))
-	require.Equal(t, "t-0 was truncated", s.loss(new(page), endingAt(8)))
+	from := cursor.Cursor{Positions: []cursor.Position{{Offset: 5}}}.String()
+	require.Empty(t, s.lostBefore(new(page), from, endingAt(9)))
+	require.Equal(t, []int32{0}, s.lostBefore(new(page), from, endingAt(8)))
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -20,7 +21,7 @@ func groupVerbs(fs *flag.FlagSet) []verb {
 	s := new(seek)
 	s.register(fs)
 	return []verb{
-		{"seek", seekUsage, "to topic partition dry-run json", s.check, s.run},
+		{"seek", seekUsage, "to topic topics partition dry-run json", s.check, s.run},
 		{"delete", "NAME...", "", nil, deleteGroup},
 	}
 }
@@ -59,7 +60,7 @@ func (s *seek) register(fs *flag.FlagSet) {
 		var ok bool
 		// rpk takes a number for a Unix time. As an offset, it would skip all records.
 		switch s.to, ok = parsePosition(value, time.Now()); {
-		case !ok:
+		case !ok || strings.HasPrefix(value, "+"): // that would look like a shift
 			return errors.New("expected start, end, an offset, " + timeForms)
 		case s.to.offset >= 1e12:
 			return notATime(time.UnixMilli(s.to.offset))
@@ -68,14 +69,17 @@ func (s *seek) register(fs *flag.FlagSet) {
 		}
 		return nil
 	})
-	fs.Func("topic", "seek: move the offsets of this `topic`; can be repeated (default: all in which the group has an offset)", func(topic string) error {
-		if topic == "" { // as from a variable that is not set; it must not select all
-			return errors.New("it must not be empty")
-		} else if !slices.Contains(s.topics, topic) {
-			s.topics = append(s.topics, topic)
+	fs.Func("topic", "seek: move the offsets of these `topics`, separated by commas (default: all in which the group has an offset)", func(list string) error {
+		for topic := range strings.SplitSeq(list, ",") {
+			if topic == "" { // as from a variable that is not set; it must not select all
+				return errors.New("a name is empty")
+			} else if !slices.Contains(s.topics, topic) {
+				s.topics = append(s.topics, topic)
+			}
 		}
 		return nil
 	})
+	alias(fs, "topics", "topic")
 	partitionFlag(fs, &s.partition, "seek: move only the partition with this `number`")
 	fs.BoolVar(&s.dryRun, "dry-run", false, "seek: print the offsets, and change nothing")
 }
@@ -95,7 +99,7 @@ func (s *seek) run(ctx context.Context, in *inspection, group string) error {
 	case statusOf(err) == http.StatusNotFound && len(s.topics) == 0:
 		return fmt.Errorf("%w; %s", err, missingGroupHint(ctx, in.client, group))
 	case statusOf(err) == http.StatusNotFound: // the reset creates it
-		in.warning = fmt.Sprintf("group %q did not exist; %s", display.Bounded(group), missingGroupHint(ctx, in.client, group))
+		in.warning = fmt.Sprintf("there was no group %q, so a reset creates it; %s", display.Bounded(group), missingGroupHint(ctx, in.client, group))
 	case err != nil:
 		return err
 	}

@@ -54,7 +54,7 @@ func verbHint(command, verb string) string {
 		return "to delete all records, use: fakekafka topics empty NAME..."
 	case "topics alter-config":
 		return "change a config on the broker's web page or with its HTTP API"
-	case "groups seek", "groups reset", "groups reset-offsets", "groups execute", "groups topics", "groups all-topics",
+	case "groups seek", "groups reset", "groups reset-offsets", "groups execute", "groups all-topics",
 		"groups to-earliest", "groups to-latest", "groups to-offset", "groups to-datetime", "groups by-duration":
 		return "to reset offsets, use: fakekafka groups seek " + seekUsage
 	}

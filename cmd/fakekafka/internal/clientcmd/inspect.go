@@ -26,7 +26,7 @@ type inspector struct {
 
 func (i *inspector) register(fs *flag.FlagSet) {
 	i.flags = fs
-	fs.BoolVar(&i.json, "json", false, "print one JSON object instead of tables")
+	fs.BoolVar(&i.json, "json", false, "print one JSON object instead of tables; a verb that prints no table rejects it")
 }
 
 func (i *inspector) check(args []string) (name string, _ error) {

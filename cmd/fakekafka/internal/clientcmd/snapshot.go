@@ -1,7 +1,6 @@
 package clientcmd
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/text/cursor"
@@ -10,8 +9,7 @@ import (
 // snapshot limits consume without -follow to the records that the topic had at its start. The HTTP
 // API reads each page up to the current end, which moves if a producer is running.
 type snapshot struct {
-	ends   []int64           // by partition
-	unread []cursor.Position // the next record of each partition that has not reached its end
+	ends []int64 // by partition
 }
 
 func newSnapshot(info topicInfo, committed bool) *snapshot {
@@ -38,34 +36,33 @@ func (s *snapshot) advance(p *page) error {
 		return errOtherRelease
 	}
 	p.Records = slices.DeleteFunc(p.Records, func(r record) bool { return !s.covers(r.Partition, r.Offset) })
-	s.unread = slices.DeleteFunc(c.Positions, func(at cursor.Position) bool { return !s.covers(at.Partition, at.Offset) })
-	p.Resume = cursor.Cursor{Topic: c.Topic, Positions: s.unread}.String()
-	if len(s.unread) == 0 {
+	unread := slices.DeleteFunc(c.Positions, func(at cursor.Position) bool { return !s.covers(at.Partition, at.Offset) })
+	p.Resume = cursor.Cursor{Topic: c.Topic, Positions: unread}.String()
+	if len(unread) == 0 {
 		p.Next = ""
 	}
 	return nil
 }
 
-// loss describes records of the snapshot that were removed before a page could return them, or
-// returns "". It must precede advance. now describes the topic after the page was read.
-func (s *snapshot) loss(p *page, now topicInfo) string {
+// lostBefore returns the partitions whose records were deleted or truncated before a page could
+// return them. The page was read at the cursor from, and now describes the topic after that. s is
+// nil with -follow.
+func (s *snapshot) lostBefore(p *page, from string, now topicInfo) (partitions []int32) {
 	first := map[int32]int64{}
 	for _, r := range slices.Backward(p.Records) {
 		first[r.Partition] = r.Offset
 	}
-	for _, at := range s.unread {
+	unread, _ := cursor.Parse(from) // the first page has none
+	for _, at := range unread.Positions {
 		if int(at.Partition) >= len(now.Partitions) { // the topic was replaced, which the next page reports
 			continue
 		}
 		log := now.Partitions[at.Partition]
 		offset, found := first[at.Partition]
-		wasRead := found && offset == at.Offset
-		if log.Start > at.Offset && !wasRead {
-			return fmt.Sprintf("records from offset %d of %s-%d were deleted", at.Offset, now.Name, at.Partition)
-		}
-		if log.End < s.ends[at.Partition] {
-			return fmt.Sprintf("%s-%d was truncated", now.Name, at.Partition)
+		wasDeleted := log.Start > at.Offset && !(found && offset == at.Offset)
+		if wasTruncated := s != nil && log.End < s.ends[at.Partition]; wasDeleted || wasTruncated {
+			partitions = append(partitions, at.Partition)
 		}
 	}
-	return ""
+	return partitions
 }

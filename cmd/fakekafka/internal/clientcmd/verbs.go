@@ -55,7 +55,7 @@ func (i *inspector) runVerb(ctx context.Context, in *inspection) (err error) {
 	return err
 }
 
-// alias gives a flag a short name, as in rpk.
+// alias gives a flag a second name, which rpk has.
 func alias(fs *flag.FlagSet, short, name string) {
 	fs.Var(fs.Lookup(name).Value, short, "the same `value` as -"+name)
 }

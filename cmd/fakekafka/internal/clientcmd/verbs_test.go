@@ -63,7 +63,7 @@ func TestEmptyFailsIfRecordsRemain(t *testing.T) {
 	f := start(t, fakekafka.Topic("t", 1))
 	require.NoError(t, f.Broker(1).Stop())
 	require.NoError(t, f.Topic("t").Produce(fakekafka.V("a")))
-	f.fails(t, "topics empty t", "too few replicas have the newest records of t 0")
+	f.fails(t, "topics empty t", "too few replicas have the newest records of partition 0 of t")
 }
 
 func TestSeekAndDeleteAGroup(t *testing.T) {
@@ -103,7 +103,7 @@ b      0          4    0
 	}{
 		{"-to end -topic b", [2]int64{1, 4}},
 		{"-to 3 -topic a -topic b -partition 0", [2]int64{3, 3}},
-		{"-to 99", [2]int64{4, 4}}, // as in kafka-consumer-groups, it moves to the nearest end
+		{"-to 99 --topics a,b", [2]int64{4, 4}}, // as in kafka-consumer-groups, it moves to the nearest end
 		{"-to 1h", [2]int64{2, 2}},
 		{"-to " + time.Now().Add(-150*time.Minute).Format(time.RFC3339), [2]int64{1, 1}},
 	} {
@@ -117,7 +117,7 @@ b      0          4    0
 
 	_, notes, err = f.run(t, "", "groups seek biling -to end -topic a")
 	require.NoError(t, err)
-	require.Contains(t, notes, `group "biling" did not exist; did you mean "billing"?`)
+	require.Contains(t, notes, `no group "biling", so a reset creates it; did you mean "billing"?`)
 	f.notes(t, "groups delete biling billing")
 	require.Empty(t, f.Groups())
 	f.fails(t, "groups delete billing", `no group "billing"`)
@@ -147,6 +147,8 @@ func TestInvalidArgumentsOfVerbs(t *testing.T) {
 		"groups delete g -dry-run":                     "delete has no -dry-run",
 		"groups seek g":                                "-to",
 		"groups seek g h -to end":                      "one group",
+		"groups seek g -to +2":                         "expected start",
+		"groups seek g -to end -topic=":                "empty",
 		"groups seek g -to -3":                         "expected start",
 		"groups seek g -to 1767366245":                 "2026-01-02T15:04:05Z", // rpk takes that for a time
 		"groups seek g -to end -partition 0":           "-topic",
