@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/containerd/errdefs v1.0.0
-	github.com/fakekafka/fakekafka v0.0.0-20270109203003-718dc33d8429
+	github.com/fakekafka/fakekafka v0.0.0-20270109222533-59aeeb7792c3
 	github.com/moby/moby/api v1.54.1
 	github.com/testcontainers/testcontainers-go v0.42.0
 )
