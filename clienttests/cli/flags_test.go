@@ -99,7 +99,7 @@ func TestReferenceListsEveryFlag(t *testing.T) {
 	require.Contains(t, own, "-promise")
 	require.ElementsMatch(t, own, listed["explore"])
 
-	for _, subcommand := range []string{"produce", "consume"} {
+	for _, subcommand := range []string{"produce", "consume", "topics", "groups"} {
 		require.ElementsMatch(t, inHelp(subcommand), append(listed[subcommand], "-http", "-http-token"), subcommand)
 	}
 }
