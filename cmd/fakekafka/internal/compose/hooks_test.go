@@ -57,3 +57,12 @@ func TestPreStartHookPrecedesItsService(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "kafka#1=9092 a:6:0", layout(plan))
 }
+
+// Docker does not run a replaced controller, so its topics must be created here.
+func TestHookOfAControllerBesideContainers(t *testing.T) {
+	controller := `c: {image: apache/kafka, environment: {KAFKA_PROCESS_ROLES: controller},` +
+		` post_start: [{command: kafka-topics.sh --bootstrap-server kafka:9092 --create --topic audit}]}`
+	plan, _, err := load(t, onGateway(false), services(crossedPorts, controller))
+	require.NoError(t, err)
+	require.Contains(t, layout(plan), " audit:")
+}

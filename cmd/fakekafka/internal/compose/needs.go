@@ -119,6 +119,7 @@ func (p *project) warnOfNeeds() {
 func (g *group) leaveSetup() {
 	g.actions = slices.DeleteFunc(g.actions, func(a ownedAction) bool {
 		s := a.owner
-		return a.topic != nil && !s.isServed() && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning() != "")
+		isReplaced := s.node != nil || s.isServed()
+		return a.topic != nil && !isReplaced && (s.role != setupRole || s.setup.incomplete || s.setup.opaque || s.setup.keepsRunning() != "")
 	})
 }
