@@ -49,7 +49,7 @@ function route(keepsForm = false) {
   current = new AbortController();
   const { signal } = current;
   const view = views[section](params.get("name") ?? "", signal);
-  const kept = keepsForm && byId("view").querySelector("dialog:has(form:not(.confirm))");
+  const kept = keepsForm && byId("view").querySelector("dialog form:not(.confirm)")?.closest("dialog");
   for (const node of [...byId("view").children]) {
     if (node !== kept) node.remove();
   }

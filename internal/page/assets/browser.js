@@ -40,6 +40,7 @@ export class Browser {
   constructor(topic, signal) {
     this.topic = topic;
     this.signal = signal;
+    signal.addEventListener("abort", () => this.reading.abort());
     this.list = table(recordHeadings, (/** @type {KafkaRecord} */ r) => recordCells(topic, r), this.placeholder);
 
     // The URL holds the time in UTC, so that a link means the same in every time zone.
@@ -81,9 +82,9 @@ export class Browser {
   /** Returns the query of the controls, and ends the previous one. */
   query() {
     this.reading.abort();
-    this.reading = new AbortController();
+    if (!this.signal.aborted) this.reading = new AbortController();
     const { search, partition, newestFirst, start } = this;
-    return new Query(this.topic, { search: search.value, partition: partition.value, newestFirst, start }, AbortSignal.any([this.signal, this.reading.signal]));
+    return new Query(this.topic, { search: search.value, partition: partition.value, newestFirst, start }, this.reading.signal);
   }
 
   /**
