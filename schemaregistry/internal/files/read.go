@@ -25,16 +25,23 @@ func typeOf(path string) string { return typeByExtension[strings.ToLower(filepat
 
 var errAvroData = errors.New("it has Avro data, not a schema")
 
-// hasAvroData reports whether a file ends in .avro and has data. Avro's data files, in binary or in
-// JSON, have that extension too.
-func hasAvroData(path string, text []byte) bool {
-	if !strings.EqualFold(filepath.Ext(path), ".avro") {
+// mayHaveData reports whether a file ends in .avro, as Avro's data files in binary or in JSON do too.
+func mayHaveData(path string) bool { return strings.EqualFold(filepath.Ext(path), ".avro") }
+
+// hasAvroData reports whether a file has data. It leaves other errors to the file's registration.
+func hasAvroData(path string) bool {
+	if !mayHaveData(path) {
 		return false
 	}
+	_, err := read(path)
+	return err == errAvroData
+}
+
+func isAvroSchema(text []byte) bool {
 	text = bytes.TrimSpace(text)
 	definesType := bytes.IndexAny(text, "{[/") == 0 && bytes.Contains(text, []byte(`"type"`))
 	namesTypes := bytes.IndexAny(text, `"[`) == 0 && json.Valid(text)
-	return !definesType && !namesTypes
+	return definesType || namesTypes
 }
 
 // expand returns the schema files in a directory and below it, except hidden ones and Avro data.
@@ -45,10 +52,8 @@ func expand(dir string) (paths []string, err error) {
 			return err
 		case hidden && e.IsDir():
 			return fs.SkipDir
-		case !hidden && !e.IsDir() && typeOf(path) != "":
-			if _, err := read(filepath.Join(dir, path)); err != errAvroData { // the caller reports other errors
-				paths = append(paths, filepath.Join(dir, path))
-			}
+		case !hidden && !e.IsDir() && typeOf(path) != "" && !hasAvroData(filepath.Join(dir, path)):
+			paths = append(paths, filepath.Join(dir, path))
 		}
 		return nil
 	})
@@ -73,7 +78,7 @@ func read(path string) (store.Schema, error) {
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), format.MaxSchemaBytes+1))
 	switch {
-	case hasAvroData(path, text):
+	case mayHaveData(path) && !isAvroSchema(text):
 		return schema, errAvroData
 	case err != nil:
 		return schema, err
