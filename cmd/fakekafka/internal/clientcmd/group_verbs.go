@@ -103,10 +103,12 @@ func (s *seek) run(ctx context.Context, in *inspection, group string) error {
 	case err != nil:
 		return err
 	}
-	changes, err := s.reset(ctx, in.client, group, true) // first, so that a wrong topic changes nothing
-	if err == nil && !s.dryRun {
-		changes, err = s.reset(ctx, in.client, group, false)
+	if len(s.topics) > 1 && !s.dryRun { // each takes a request, and a wrong one must change nothing
+		if _, err := s.reset(ctx, in.client, group, true); err != nil {
+			return err
+		}
 	}
+	changes, err := s.reset(ctx, in.client, group, s.dryRun)
 	if err != nil {
 		return err
 	}
