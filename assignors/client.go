@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Topic describes a topic to an assignor.

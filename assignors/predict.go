@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Named returns a built-in assignor. The client-side names are "range", "roundrobin", "sticky"

@@ -3,7 +3,7 @@ package assignors
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // NewRoundRobin returns the client-side roundrobin assignor. It assigns the sorted partitions to

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // NewServerRange returns the server-side range assignor. It splits each topic into consecutive

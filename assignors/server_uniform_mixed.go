@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // maxBalancePasses limits the passes over all topics. Balancing one topic can unbalance another

@@ -8,8 +8,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file describes processes for failure messages.

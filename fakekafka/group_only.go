@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Only returns a handle of the same group whose lag, fetching and delivery checks cover only these

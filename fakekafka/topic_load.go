@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )

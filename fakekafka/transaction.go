@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // TransactionHandle inspects and controls one transactional ID.

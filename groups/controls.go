@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 

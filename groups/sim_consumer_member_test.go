@@ -10,8 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // simMember is a simulated client of either protocol.

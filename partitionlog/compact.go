@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Cleanable describes the work that a compaction would do.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // maxRecentBatches is the number of batches per producer for which the log detects duplicates.

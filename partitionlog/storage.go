@@ -3,7 +3,7 @@ package partitionlog
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // CodeStorageError is KAFKA_STORAGE_ERROR. A log returns it when its [Storage] rejects a batch.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // A backoff delays the restarts of failing instances during a long outage. Each start takes new ports,

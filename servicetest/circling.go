@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"

@@ -10,12 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	searchreport "github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A service that checks only one result of a batch notices a rejected partition only at one place in

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/leftovers"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Run tests a service in these subtests, each on its own cluster:

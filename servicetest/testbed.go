@@ -9,11 +9,11 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/traffic"

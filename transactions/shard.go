@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Config holds the broker configs that the coordinator uses.

@@ -10,8 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // partialCase is a request for two topics with two partitions each, or for two groups, of which a

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // resolveNodeIDs returns the IDs of the initial brokers in ascending order.

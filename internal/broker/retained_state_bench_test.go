@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // BenchmarkRetainedState measures the bytes that each short-lived client leaves behind, after the

@@ -15,8 +15,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

@@ -2,8 +2,8 @@ package chart
 
 import (
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A member whose process has ended keeps its partitions until it is removed or replaced. This file

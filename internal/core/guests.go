@@ -7,7 +7,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // This file connects package search/guests to the broker. That package makes all decisions.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // shadowed rejects an assignor whose name an earlier one has, because no member could select it.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Store holds the controls of each group ID. The group need not exist. The zero value is empty.

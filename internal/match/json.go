@@ -13,8 +13,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Decoder turns a record value into JSON text ([]byte) or into a value that encoding/json marshals.

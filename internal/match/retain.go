@@ -3,7 +3,7 @@ package match
 import (
 	"cmp"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // maxSpare is how many of the records that an expectation cannot accept are kept for its diff.

@@ -19,7 +19,7 @@ type layer struct{ folder, entries string }
 // layers orders the root module from the bottom up. A package imports only from earlier layers and
 // from its own entry, so the entries of one layer are independent of each other.
 var layers = []layer{
-	{"internal", "concurrent sorted timerheap"},
+	{"internal", "collections/sorted concurrent timerheap"},
 	{"internal", "groupcontrol kafka/... run/... text/..."},
 	{"internal", "run/supervisor security/..."},
 
@@ -105,7 +105,7 @@ var restrictions = []restriction{{
 	folder: "internal",
 	except: append([]string{
 		"internal/kafka/errcode", "internal/kafka/javatext", "internal/kafka/records",
-		"internal/kafka/wire", "internal/sorted", "internal/text/audience", "internal/text/display",
+		"internal/kafka/wire", "internal/collections/sorted", "internal/text/audience", "internal/text/display",
 		"internal/text/textfmt",
 	}, rulePackages...),
 	why: "a state machine uses only other state machines, constant tables and pure functions",

@@ -10,9 +10,9 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe handles DescribeGroups (key 15). A group that is missing or of another type is Dead.

@@ -16,10 +16,10 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file serves JoinGroup, SyncGroup, Heartbeat and LeaveGroup for the classic members of a

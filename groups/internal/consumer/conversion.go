@@ -14,9 +14,9 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file has the consumer group's part in conversions from and to classic groups.

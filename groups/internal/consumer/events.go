@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // event fills in the group and the member of an event. m may be nil.

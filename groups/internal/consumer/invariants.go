@@ -9,7 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Tests and simulations use this file. The broker does not.

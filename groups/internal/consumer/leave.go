@@ -7,9 +7,9 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // leave handles a heartbeat with a negative epoch. It uses only the group, member and instance IDs.

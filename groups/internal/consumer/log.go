@@ -7,8 +7,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Apply applies a record of types 3 to 8, or 16. It skips any other record, and one that cannot be

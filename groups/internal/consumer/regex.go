@@ -7,9 +7,9 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file resolves subscriptions by regular expression. Kafka does that in the background, so the

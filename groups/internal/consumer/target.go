@@ -9,8 +9,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file computes the target assignment.

@@ -2,8 +2,8 @@ package consumer
 
 import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // turn holds the work for the end of the driver's current turn of requests, by group ID.

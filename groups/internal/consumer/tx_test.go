@@ -17,8 +17,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A rollback must restore the durable state, the indexes and the timers.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Entry holds everything under one group ID.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // hashSet orders numbers like Java's HashSet: by bucket, then by insertion. Kafka keeps targets in

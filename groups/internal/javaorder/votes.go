@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // TableOrder returns the keys of votes in the iteration order of a Table.

@@ -6,7 +6,7 @@ import (
 	"hash/fnv"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // HashTopics returns a number that changes when one of the topics is created, deleted or expanded,

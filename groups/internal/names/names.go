@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

@@ -4,8 +4,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Apply applies an offset record (type 0 or 1) outside a transaction. at is its position in the log.

@@ -18,7 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Manager handles the offset requests and records of a shard.

@@ -5,8 +5,8 @@ import (
 	"cmp"
 
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Store holds the offsets of one group. The zero value is empty.

@@ -9,10 +9,10 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe handles ShareGroupDescribe (key 77).

@@ -8,8 +8,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/share/shareassign"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // currentCheckpoint identifies the group's present state.

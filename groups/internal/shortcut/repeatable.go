@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Repeatable makes one of Kafka's assignors take members in the given order, and topics by name.

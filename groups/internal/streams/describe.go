@@ -6,9 +6,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // descriptionNotStored is the status of every topology description in a Kafka without a plug-in

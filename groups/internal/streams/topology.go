@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Limits of a topology. They bound the time and memory that one request can cost.

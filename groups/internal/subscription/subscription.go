@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 var errBadSubscription = errors.New("groups: not a subscription of the consumer protocol")

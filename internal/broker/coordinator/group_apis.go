@@ -8,9 +8,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // The handlers only route requests to shards; the rules are in package groups. Most APIs name one

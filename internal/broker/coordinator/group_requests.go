@@ -12,10 +12,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 	"github.com/fakekafka/fakekafka/internal/kafka/response"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file has the control loop's side of a group request: it passes the request to a shard and

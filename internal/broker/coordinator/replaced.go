@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A classic group writes its members to the log only at the end of a rebalance. As on Kafka, a

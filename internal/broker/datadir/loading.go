@@ -6,7 +6,7 @@ import (
 	"os"
 	"path"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // PausedClients returns the IDs of the paused clients, sorted. Isolated clients are not included,

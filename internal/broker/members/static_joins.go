@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // The join of a static classic member needs no admission, and may or may not start a rebalance. If

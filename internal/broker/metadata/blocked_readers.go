@@ -3,9 +3,9 @@ package metadata
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxBlockedReaders bounds the work of a fetch that an open transaction holds back.

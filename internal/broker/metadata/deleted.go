@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file finds the offsets whose records have been deleted without a copy (see removed.go). A log

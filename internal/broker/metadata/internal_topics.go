@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // CreateInternal creates an internal topic, unless it exists. The broker configs of the topic's

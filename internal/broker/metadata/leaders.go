@@ -6,7 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

@@ -3,7 +3,7 @@ package metadata
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // An Outage is a period in which a broker did not run.

@@ -3,7 +3,7 @@ package metadata
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // This file computes the controller's changes to a partition: its ISR, eligible leader replicas

@@ -9,8 +9,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // RestoreTopics connects an empty store to a directory and returns the stored topics. It writes

@@ -2,7 +2,7 @@ package process
 
 import (
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Expire ends the incarnation's transactions, sessions and record locks as their timeouts would.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Each selection is a pure function of a snapshot, and its result is sorted by name. The methods of

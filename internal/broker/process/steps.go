@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // stepGap is the longest pause between two steps of one series. It covers the moment in which a loop

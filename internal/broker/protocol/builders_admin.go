@@ -3,8 +3,8 @@ package protocol
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 func UnknownTopic(name *string, id [16]byte, code wire.Code) kmsg.MetadataResponseTopic {

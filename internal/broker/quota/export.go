@@ -3,7 +3,7 @@ package quota
 import (
 	"maps"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Entry holds the quotas of one entity.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // The assertions on a group cover all that it has done. This file therefore keeps the findings of a

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A client that never stops writing may never be seen with an empty socket. Its connection counts

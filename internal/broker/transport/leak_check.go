@@ -5,8 +5,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // StillConnected returns the client ID and address of each open connection, sorted. It waits up to

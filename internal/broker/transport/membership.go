@@ -7,9 +7,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxServers bounds the brokers that a cluster has at one time.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

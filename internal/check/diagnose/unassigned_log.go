@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // LogUnassigned makes the broker log each finding of [Group.Unassigned] once.

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A wait is evaluated after every change, and its condition reads whole groups. A check that fails

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Finding is one reason for an assertion to fail.

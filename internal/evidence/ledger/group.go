@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Group is the ledger of one group.

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file compares the records that handlers report with those that a group commits or accepts.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 

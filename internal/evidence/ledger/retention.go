@@ -3,7 +3,7 @@ package ledger
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // This file releases the state of deleted groups and topics.

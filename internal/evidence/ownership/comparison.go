@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // maxRuns is how many assignor runs a comparison keeps while the group does not settle.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Apply updates the model with a coordinator event, and records the event in the history. from is

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Group tracks the owners of all partitions in one consumer group.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // maxInterruptions is how many ended interruptions a group keeps, or four per partition if that is

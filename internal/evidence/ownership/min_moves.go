@@ -3,7 +3,7 @@ package ownership
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Problem is a copy of a comparison, from which MinMoves computes how many moves it needed.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // This file applies a classic leader's assignment when it is stored. Members acquire their partitions

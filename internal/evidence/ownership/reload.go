@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // A classic group is stored only at the end of a rebalance. A coordinator that loads it before then gets

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // MaxDeletedTopics is how many of its latest deleted topics a group remembers at least.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // alterBroker changes the dynamic configs of one broker, or the cluster-wide defaults if the

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Catalog holds the config definitions of one Kafka release. It is immutable. A nil *Catalog stands

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Cluster holds the static and dynamic configs of a cluster. It is not safe for concurrent use.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe returns the configs of one resource in a DescribeConfigs request received by broker

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file finds the configs that are set but do not work as in Kafka, so that the broker can

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // ID identifies a bubble. It is zero outside of one.

@@ -14,7 +14,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Place is the innermost frame of the user's code in one or more goroutines, or a channel on which a

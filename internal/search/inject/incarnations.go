@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // incarnation is one start of a process, and what its traffic has revealed about it. The run's mutex

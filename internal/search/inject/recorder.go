@@ -8,10 +8,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/search/decode"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // recorder names and records the steps of one run. It does not depend on the injector.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // ErrSeveralUsers means that Login needs the name of a user.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Token is a delegation token (KIP-48) without its secret. Principals have the form "User:alice",

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Hash identifies a SCRAM mechanism by Kafka's number.

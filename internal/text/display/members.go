@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // MembersNamed are the members that a name may mean: the one of this member id, or else those of this instance id or with this client id of who speaks for them.

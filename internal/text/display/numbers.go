@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Numbers returns a member's number among the members of its supervised process, which all have the

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // MaxItems is how many clients, members or faults a message lists.

@@ -5,8 +5,8 @@ package growth
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A Resource is the goroutines of one origin, or Connections.

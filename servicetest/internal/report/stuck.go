@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

@@ -14,8 +14,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 	"github.com/fakekafka/fakekafka/web/internal/guard"
 )

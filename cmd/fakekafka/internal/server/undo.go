@@ -3,9 +3,9 @@ package server
 import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Abandon closes the server after a start that has failed. It first removes the topics that this

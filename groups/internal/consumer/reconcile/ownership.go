@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // OwnedTopic holds one topic's partitions, sorted, and the epoch at which each was assigned.

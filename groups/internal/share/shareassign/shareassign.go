@@ -7,7 +7,7 @@ package shareassign
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 // Partitions lists partitions by topic name, in ascending order.

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 

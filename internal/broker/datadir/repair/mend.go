@@ -9,7 +9,7 @@ import (
 	"sort"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
 )

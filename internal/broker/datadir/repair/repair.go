@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
 const (
