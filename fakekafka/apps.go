@@ -4,7 +4,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // apps holds the applications of a cluster or a scope.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/security/authn"

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Close closes all connections and listeners and waits for the cluster's goroutines. It may be

@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"

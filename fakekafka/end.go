@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // disconnectTime is how long the brokers get to notice that a client has closed its connection.

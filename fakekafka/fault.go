@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Hold blocks requests, or a step of a group, until the test releases it.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"
 	"github.com/fakekafka/fakekafka/servicetest/internal/report"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"

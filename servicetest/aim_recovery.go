@@ -7,7 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/servicetest/internal/verdict"
 )

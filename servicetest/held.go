@@ -3,7 +3,7 @@ package servicetest
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // The broker's delays give no work in progress to a service that writes only to a store. The

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/servicetest/internal/plan"

@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/schemas"

@@ -6,7 +6,7 @@ import (
 	"net"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"

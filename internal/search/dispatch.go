@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"

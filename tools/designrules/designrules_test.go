@@ -29,14 +29,14 @@ var rulePackages = []string{
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
-	"net":                           "sockets belong to internal/broker",
-	"sync":                          "the broker decides who calls when; a rule package has no second goroutine",
-	module + "/internal/concurrent": "a rule package has no second goroutine",
-	"os":                            "a rule reads nothing but its arguments",
-	"syscall":                       "a rule reads nothing but its arguments",
-	"log":                           "what happened leaves as an event",
-	"math/rand":                     "randomness is handed in as a *rand.Rand of math/rand/v2",
-	"crypto/rand":                   "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"net":  "sockets belong to internal/broker",
+	"sync": "the broker decides who calls when; a rule package has no second goroutine",
+	module + "/internal/collections/concurrent": "a rule package has no second goroutine",
+	"os":          "a rule reads nothing but its arguments",
+	"syscall":     "a rule reads nothing but its arguments",
+	"log":         "what happened leaves as an event",
+	"math/rand":   "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"crypto/rand": "randomness is handed in as a *rand.Rand of math/rand/v2",
 }
 
 // bannedNames are the parts of an allowed package that read the clock, wait,

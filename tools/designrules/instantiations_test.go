@@ -34,7 +34,7 @@ var (
 
 // The compiler instantiates the methods of every generic type that an imported name reaches, through
 // fields and method signatures, in each importing package. That adds seconds to each edit of a user's
-// test. Package internal/concurrent shows how to avoid it.
+// test. Package internal/collections/concurrent shows how to avoid it.
 func TestUsersCompileNoGenericInternals(t *testing.T) {
 	long.Only(t)
 	var public []string

@@ -1,6 +1,6 @@
 package coordinator
 
-import "github.com/fakekafka/fakekafka/internal/concurrent"
+import "github.com/fakekafka/fakekafka/internal/collections/concurrent"
 
 // AbandonedProducers returns the producer IDs of the ongoing transactions whose instance has crashed
 // or failed. Nothing can commit those. It runs on the loop.

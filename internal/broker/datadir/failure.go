@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // reserveBytes is the space that is set aside for the catalog. Deleting a topic or a segment takes

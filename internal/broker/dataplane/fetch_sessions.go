@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // fetchSessions is a broker's cache of fetch sessions. It consists of the shards of package

@@ -1,7 +1,7 @@
 package dataplane
 
 import (
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/recordstream"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Runner owns the goroutines of a cluster, including those that run users' callbacks.

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // delays lets a test end the delays in progress.

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Gate blocks requests until the test opens it. Create one with NewGate.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 const (

@@ -3,8 +3,8 @@ package metadata
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"

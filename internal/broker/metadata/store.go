@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/memguard"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 

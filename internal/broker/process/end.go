@@ -4,7 +4,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // End describes how an incarnation has ended.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/sharepartition"

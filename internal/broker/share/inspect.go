@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/sharepartition"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/memguard"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
 	"github.com/fakekafka/fakekafka/internal/security/authn"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 

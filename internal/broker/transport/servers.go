@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/run/ports"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )

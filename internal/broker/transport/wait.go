@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // OnDisconnect determines what happens to a waiting request when its client closes the connection.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"

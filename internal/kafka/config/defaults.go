@@ -3,7 +3,7 @@ package config
 import (
 	"maps"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Defaults selects a release and overrides its default broker configs. A test run starts many

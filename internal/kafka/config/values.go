@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // Values holds the effective configs of one broker. It is immutable. The getters panic for an

@@ -5,7 +5,7 @@ import (
 	"math"
 	"reflect"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // CheckEncodable returns an error that names the first string in a message that exceeds the

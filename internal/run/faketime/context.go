@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // WithRealTimeout is like context.WithTimeout, but counts real time with the tag too.

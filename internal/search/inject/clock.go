@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // waitClock measures the time of a run outside its faults. Waits and RunTimeout use it, so that a

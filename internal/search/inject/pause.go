@@ -3,7 +3,7 @@ package inject
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 )
 
 // sleep is time spent in a fault. It waits for d, for wake, or for the end of the incarnation or the

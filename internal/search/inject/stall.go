@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 

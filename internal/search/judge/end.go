@@ -3,7 +3,7 @@ package judge
 import (
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/schemas"

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Store holds ACLs. It is safe for concurrent use, and lookups take no lock. The zero value is empty.
