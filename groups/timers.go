@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
-	"github.com/fakekafka/fakekafka/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/collections/timerheap"
 )
 
 // Deadline returns when Tick is next due. ok is false if no timer is running.

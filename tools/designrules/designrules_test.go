@@ -24,7 +24,7 @@ const module = "github.com/fakekafka/fakekafka"
 var rulePackages = []string{
 	"assignors", "fetchsession", "groups", "partitionlog", "sharepartition", "transactions",
 	"internal/broker/members", "internal/evidence/ownership", "internal/groupcontrol", "internal/kafka/clientprofile",
-	"internal/kafka/groupstate", "internal/kafka/recordstream", "internal/kafka/response", "internal/kafka/topicregex", "internal/timerheap",
+	"internal/kafka/groupstate", "internal/kafka/recordstream", "internal/kafka/response", "internal/kafka/topicregex", "internal/collections/timerheap",
 }
 
 // bannedImports have no place in a rule package.

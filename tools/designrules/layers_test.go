@@ -19,7 +19,7 @@ type layer struct{ folder, entries string }
 // layers orders the root module from the bottom up. A package imports only from earlier layers and
 // from its own entry, so the entries of one layer are independent of each other.
 var layers = []layer{
-	{"internal", "collections/sorted collections/concurrent timerheap"},
+	{"internal/collections", "concurrent sorted timerheap"},
 	{"internal", "groupcontrol kafka/... run/... text/..."},
 	{"internal", "run/supervisor security/..."},
 

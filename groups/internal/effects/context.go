@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/collections/timerheap"
 )
 
 // Phase is the stage of a shard's life cycle.

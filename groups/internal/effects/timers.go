@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/collections/timerheap"
 )
 
 // TimerKind says what a timer waits for. Its value is the Kind of a model.Timer.

@@ -3,7 +3,7 @@ package eventloop
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/collections/timerheap"
 )
 
 // onceTask is a task that runs once. These are in a heap, because each replica can have one.

@@ -4,7 +4,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/collections/timerheap"
 )
 
 // scheduler runs periodic tasks on the control loop, according to the broker's clock.
