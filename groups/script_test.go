@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 )
 
 // TestScripts runs the scripts in testdata. The expected output of a command is its trace: records,

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 )
 
 // Topic describes a topic to the coordinator.

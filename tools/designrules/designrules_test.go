@@ -23,7 +23,7 @@ const module = "github.com/fakekafka/fakekafka"
 // the topics are handed in. That makes a replay equal to the live run.
 var rulePackages = []string{
 	"assignors", "fetchsession", "groups", "partitionlog", "sharepartition", "transactions",
-	"internal/broker/members", "internal/evidence/ownership", "internal/groupcontrol", "internal/kafka/clientprofile",
+	"internal/broker/members", "internal/evidence/ownership", "internal/broker/groupcontrol", "internal/kafka/clientprofile",
 	"internal/kafka/groupstate", "internal/kafka/recordstream", "internal/kafka/response", "internal/kafka/topicregex", "internal/collections/timerheap",
 }
 

@@ -20,7 +20,7 @@ type layer struct{ folder, entries string }
 // from its own entry, so the entries of one layer are independent of each other.
 var layers = []layer{
 	{"internal/collections", "concurrent sorted timerheap"},
-	{"internal", "groupcontrol kafka/... run/... text/..."},
+	{"internal", "broker/groupcontrol kafka/... run/... text/..."},
 	{"internal", "run/supervisor security/..."},
 
 	// Kafka's rules, as state machines.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 )
 
 // Enforcer reads the controls for a shard, and tracks where they block its groups. A protocol calls

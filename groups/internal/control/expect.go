@@ -6,7 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 )
 
 // An expectation lets a test start several members and get one assignment for all of them, in

@@ -2,7 +2,7 @@ package control
 
 import (
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 )
 
 // Fence makes a member's next request fail.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
-	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 )
 
 // AnySize is the size of a wait that admits no client.
