@@ -1,6 +1,6 @@
 package fakekafka
 
-import "github.com/fakekafka/fakekafka/internal/match"
+import "github.com/fakekafka/fakekafka/internal/check/match"
 
 // Expectation is a list of expected records with a rule for order and duplicates. Create one with
 // [InOrder], [PerKey], [AnyOrder], [AtLeastOnce] or [AtMostOnce].

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"maps"
 
-	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 )
 
 // TopicInfo is a snapshot of a topic.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 )
 
 // JSON matches a record whose value equals this JSON text, ignoring whitespace, the order of fields

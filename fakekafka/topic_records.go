@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
-	"github.com/fakekafka/fakekafka/internal/match"
 )
 
 // topicState is the state that all handles of a cluster's topics share.

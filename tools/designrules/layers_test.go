@@ -38,7 +38,7 @@ var layers = []layer{
 
 	// Schemas, and what the broker records and prints.
 	{"internal", "evidence/... schemas text/display"},
-	{"internal", "match text/jsonl"},
+	{"internal", "check/match text/jsonl"},
 	{"schemaregistry/internal", "format"},
 	{"schemaregistry/internal", "jsontree store"},
 	{"schemaregistry/internal", "compare files rest"},

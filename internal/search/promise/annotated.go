@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 )
 
 // This file recognizes an annotated input: a JSON object that has the key and all fields of an input,

@@ -1,6 +1,6 @@
 package verdict
 
-import "github.com/fakekafka/fakekafka/internal/match"
+import "github.com/fakekafka/fakekafka/internal/check/match"
 
 // Kind is a class of failures. Failures of one kind probably have one cause. The worst come first.
 type Kind int

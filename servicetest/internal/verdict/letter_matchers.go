@@ -3,7 +3,7 @@ package verdict
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 	"github.com/fakekafka/fakekafka/internal/search/promise"
 )
 

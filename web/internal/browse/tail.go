@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/check/match"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/match"
 )
 
 // StartOfLast returns the offset of the last n records of a partition, at the query's isolation
