@@ -7,10 +7,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 )
 
 // Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope

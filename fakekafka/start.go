@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 

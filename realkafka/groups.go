@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 )
 
 const errNoGroup = notFoundError("no such group")

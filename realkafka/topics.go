@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 )
 
 // notFoundError reports that a topic, partition or group does not exist.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"

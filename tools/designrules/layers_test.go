@@ -55,7 +55,7 @@ var layers = []layer{
 	{"internal", "broker"},
 
 	// The Go API.
-	{"internal", "backend"},
+	{"internal", "core/backend"},
 	{"internal", "check/..."},
 	{"internal", "core"},
 	{"internal", "check/wait"},

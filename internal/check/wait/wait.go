@@ -28,10 +28,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/core/backend"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
