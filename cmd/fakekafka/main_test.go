@@ -19,7 +19,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 

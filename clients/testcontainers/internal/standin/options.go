@@ -6,7 +6,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 )
 
 // Options is the result of WithFakekafka.

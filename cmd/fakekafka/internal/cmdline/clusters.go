@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 )
 
 // Mode is the use of the clusters, which decides some defaults.

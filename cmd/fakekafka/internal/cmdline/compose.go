@@ -17,7 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 )
 
 // composeFlags select the Kafka services of a Compose file.

@@ -29,7 +29,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 )
 
 // Flags is the parsed command line.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"

@@ -11,7 +11,7 @@ import (
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
