@@ -3,7 +3,7 @@ package fakekafka
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // registryFaults describes the active faults of the schema registries that the test can use.

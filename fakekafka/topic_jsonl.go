@@ -9,7 +9,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 

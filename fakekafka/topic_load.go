@@ -7,7 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )

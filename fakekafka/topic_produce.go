@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/match"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 

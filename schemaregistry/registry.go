@@ -21,7 +21,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/malformed"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/avro"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/rest"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"

@@ -12,7 +12,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )

@@ -1,6 +1,6 @@
 package core
 
-import "github.com/fakekafka/fakekafka/internal/schemas"
+import "github.com/fakekafka/fakekafka/internal/core/schemas"
 
 // EncoderFor prepares an encoder for a series of one topic's records. It pins the encoder and gives
 // it the topic's size limit. A real cluster has no such limit, because the client may compress.

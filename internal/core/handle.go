@@ -3,7 +3,7 @@
 // an option. The types that the public API mentions are opaque, so they add nothing to it.
 package core
 
-import "github.com/fakekafka/fakekafka/internal/schemas"
+import "github.com/fakekafka/fakekafka/internal/core/schemas"
 
 // Handle is embedded in *fakekafka.Cluster and *fakekafka.TopicHandle.
 type Handle struct {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core/backend"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
-	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

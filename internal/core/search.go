@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // InSearch returns the fakekafka.Option that attaches a run to a cluster. It must be the last option.

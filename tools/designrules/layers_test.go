@@ -37,7 +37,7 @@ var layers = []layer{
 	{"", "groups"},
 
 	// Schemas, and what the broker records and prints.
-	{"internal", "evidence/... schemas text/display"},
+	{"internal", "core/schemas evidence/... text/display"},
 	{"internal", "check/match text/jsonl"},
 	{"schemaregistry/internal", "format"},
 	{"schemaregistry/internal", "jsontree store"},

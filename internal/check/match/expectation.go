@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // Kind selects how an expectation treats order and duplicates. Its value appears in messages.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // each calls yield for the last records of each partition, visible or not, until yield returns

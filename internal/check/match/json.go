@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // Decoder turns a record value into JSON text ([]byte) or into a value that encoding/json marshals.

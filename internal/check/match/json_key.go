@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // This file compares keys under [Rules.JSONKey].

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // origin links a key or a value to the schema that decoded it. It is zero for other data.

@@ -2,7 +2,7 @@ package promise
 
 import (
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // typeHeader carries the name of a decoded value's type, because two kinds of event can have the

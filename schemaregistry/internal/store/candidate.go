@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

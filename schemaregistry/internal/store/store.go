@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 	"net/http"
 
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // Subjects are query parameters, because they often contain slashes.

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/fakekafka/fakekafka/internal/check/match"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // reader reads ahead in one partition.

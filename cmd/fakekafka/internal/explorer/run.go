@@ -16,7 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
 )
 

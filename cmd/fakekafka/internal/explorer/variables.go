@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // variable is a value that a child finds in its environment, and a worker also in its arguments.

@@ -17,8 +17,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
-	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/internal/text/malformed"
 )

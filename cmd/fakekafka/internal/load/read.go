@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 

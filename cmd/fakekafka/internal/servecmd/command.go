@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
 
 // Exit codes of "fakekafka run", as in a shell.
