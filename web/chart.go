@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/chart"
 	"github.com/fakekafka/fakekafka/internal/page"
+	"github.com/fakekafka/fakekafka/internal/page/chart"
 )
 
 // WriteChart writes the rebalance charts of the given groups, or of all groups if none is given, as

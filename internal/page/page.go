@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/chart"
+	"github.com/fakekafka/fakekafka/internal/page/chart"
 )
 
 //go:embed assets

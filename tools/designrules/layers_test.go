@@ -63,7 +63,7 @@ var layers = []layer{
 
 	// What is built on the Go API. The registry and package web come late, so that only the command
 	// compiles the schema libraries and the HTTP API.
-	{"internal", "chart core/clusterspec"},
+	{"internal", "core/clusterspec page/chart"},
 	{"internal", "page"},
 	{"internal/search", "decode guests promise schedule"},
 	{"internal/search", "plan report"},
@@ -110,7 +110,7 @@ var restrictions = []restriction{{
 	}, rulePackages...),
 	why: "a state machine uses only other state machines, constant tables and pure functions",
 }, {
-	from:   []string{"cmd", "explore", "external", "internal/chart", "internal/search", "schemaregistry", "web"},
+	from:   []string{"cmd", "explore", "external", "internal/page/chart", "internal/search", "schemaregistry", "web"},
 	folder: "internal/broker",
 	except: []string{"internal/broker/datadir", "internal/broker/memguard"},
 	why:    "it must reach a running broker through package fakekafka or internal/core",

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/chart"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/page"
+	"github.com/fakekafka/fakekafka/internal/page/chart"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/search/capture"
 )

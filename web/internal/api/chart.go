@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/chart"
 	"github.com/fakekafka/fakekafka/internal/page"
+	"github.com/fakekafka/fakekafka/internal/page/chart"
 )
 
 const maxRecorders = 16
