@@ -63,7 +63,7 @@ var layers = []layer{
 
 	// What is built on the Go API. The registry and package web come late, so that only the command
 	// compiles the schema libraries and the HTTP API.
-	{"internal", "core/clusterspec page/chart"},
+	{"internal", "core/clusterspec page/chart page/cursor"},
 	{"internal", "page"},
 	{"internal/search", "decode guests promise schedule"},
 	{"internal/search", "plan report"},

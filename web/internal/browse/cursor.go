@@ -7,7 +7,7 @@ import (
 	"math"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/text/cursor"
+	"github.com/fakekafka/fakekafka/internal/page/cursor"
 )
 
 // Position is the next offset to read in a partition.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/text/cursor"
+	"github.com/fakekafka/fakekafka/internal/page/cursor"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

@@ -3,7 +3,7 @@ package clientcmd
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/text/cursor"
+	"github.com/fakekafka/fakekafka/internal/page/cursor"
 )
 
 // snapshot limits consume without -follow to the records that the topic had at its start. The HTTP
