@@ -12,7 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kafkagotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/adaptertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kafkagotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/adaptertest"
 )
 
 var client = adaptertest.Client{

@@ -15,7 +15,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/adaptertest"
 )
 
 var must = adaptertest.Must

@@ -5,7 +5,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/adaptertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/rcrowley/go-metrics"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/adaptertest"
 )
 
 // The test needs a process in which no meter has been created.

@@ -86,7 +86,7 @@ var layers = []layer{
 	{"cmd", "fakekafka"},
 
 	// Only tests and CI use these.
-	{"internal", "adaptertest testkit/..."},
+	{"internal", "testkit/..."},
 	{"", "groups/internal/grouptest internal/broker/brokertest schemaregistry/internal/formattest"},
 	{"", "tools/..."},
 }
