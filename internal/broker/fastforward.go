@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,

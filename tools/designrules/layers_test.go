@@ -24,7 +24,7 @@ var layers = []layer{
 	{"internal", "run/supervisor security/..."},
 
 	// Kafka's rules, as state machines.
-	{"", "assignors fetchsession partitionlog transactions"},
+	{"", "assignors fetchsession internal/kafka/transactions partitionlog"},
 	{"", "groups/model sharepartition"},
 	{"internal", "kafka/groupstate"},
 	{"groups/internal", "effects javaorder names subscription"},

@@ -7,7 +7,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 // This file tells the journal what the coordinators have discarded.

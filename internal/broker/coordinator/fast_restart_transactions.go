@@ -10,7 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 // This file finds the transactions of a killed member. Its producer may have another client ID, and

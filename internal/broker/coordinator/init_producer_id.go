@@ -7,8 +7,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // initProducerID handles InitProducerId. It gives an idempotent producer a new ID, and passes a

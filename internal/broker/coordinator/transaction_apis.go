@@ -10,10 +10,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // This file has the handlers of the transaction APIs (KIP-98, KIP-890). The rules are in package

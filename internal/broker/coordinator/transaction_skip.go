@@ -10,8 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // This file is the transaction coordinator's part of FastForward.

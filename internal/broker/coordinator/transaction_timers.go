@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 // This file has the periodic checks that abort timed-out transactions and expire unused IDs.

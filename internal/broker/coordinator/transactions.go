@@ -11,10 +11,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // Transactions drives the transaction shards. There is one shard for each partition of

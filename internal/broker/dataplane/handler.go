@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // TxnVerifier is the part of the transaction coordinator that Produce needs.

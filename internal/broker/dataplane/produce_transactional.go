@@ -10,9 +10,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // verifyTransactions consults the transaction coordinator about each transactional batch whose

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 // Transaction is a transaction that a supervised process has open.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/text/display"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // returningProcesses describes the supervised processes that are about to rejoin the group. Any

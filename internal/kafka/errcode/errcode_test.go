@@ -70,7 +70,7 @@ func usedNames(t *testing.T) map[string]bool {
 		}
 		return err
 	}
-	for _, dir := range []string{"fetchsession", "groups", "partitionlog", "transactions"} {
+	for _, dir := range []string{"fetchsession", "groups", "partitionlog", "internal/kafka/transactions"} {
 		require.NoError(t, filepath.WalkDir("../../../"+dir, scan))
 	}
 	return used

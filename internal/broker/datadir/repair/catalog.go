@@ -13,7 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
-	"github.com/fakekafka/fakekafka/transactions"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 )
 
 const (

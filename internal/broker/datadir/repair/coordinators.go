@@ -8,8 +8,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/partitionlog"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // Kafka's internal topics.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
+	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/partitionlog"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // noClient is a producer ID that no client has. Compaction rejects a marker without an ID.
