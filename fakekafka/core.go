@@ -14,8 +14,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // handle lets core.Of accept the types that embed it. The alias keeps the field unexported.
@@ -35,9 +35,9 @@ func newCluster(c *core.Cluster, tb testing.TB, skipped *skippedTime) *Cluster {
 	return k
 }
 
-func (k *Cluster) audience() audience.Audience { return k.core.Options.Broker.Audience }
+func (k *Cluster) audience() textfmt.Audience { return k.core.Options.Broker.Audience }
 
-// pick is [audience.Audience.Pick] for the cluster's messages.
+// pick is [textfmt.Audience.Pick] for the cluster's messages.
 func (k *Cluster) pick(inGo, anyLanguage string) string { return k.audience().Pick(inGo, anyLanguage) }
 
 // clusterTest implements core.Test.

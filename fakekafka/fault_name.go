@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // nameWith returns the name that the rule has with an action. call is the action's Go form. For
@@ -16,7 +16,7 @@ func (f *FaultRule) nameWith(call string, a fault.Action) string {
 	if f.rule.Injected {
 		return "an injected fault"
 	}
-	if f.k.audience() == audience.Go {
+	if f.k.audience() == textfmt.ForGo {
 		return f.name + call
 	}
 	r := f.rule

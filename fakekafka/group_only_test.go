@@ -9,7 +9,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // statefulWorker is a member of "billing" that subscribes to "orders" and "changelog". Each topic
@@ -90,7 +90,7 @@ func TestOnlyIsNotAdvisedForOrdinaryLag(t *testing.T) {
 
 func TestOnlyIsAdvisedInAnyLanguage(t *testing.T) {
 	t.Parallel()
-	w := startStatefulWorker(t, fk.Start(t, core.Set(func(o *core.Options) { o.Broker.Audience = audience.AnyLanguage })))
+	w := startStatefulWorker(t, fk.Start(t, core.Set(func(o *core.Options) { o.Broker.Audience = textfmt.ForAnyLanguage })))
 	w.fetch(0, "orders")
 	text := canceledMessage(t, caughtUp(w.g))
 	require.Contains(t, text, "`only` set to \"orders\"")

@@ -7,14 +7,13 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // callSite returns the file and line that have called its caller, or "" if the test is not in Go.
 func (k *Cluster) callSite() string {
 	_, file, line, ok := runtime.Caller(2)
-	if !ok || k.audience() != audience.Go {
+	if !ok || k.audience() != textfmt.ForGo {
 		return ""
 	}
 	return fmt.Sprintf("%s:%d", filepath.Base(file), line)

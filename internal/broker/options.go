@@ -23,9 +23,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/harmless"
 	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Options configures a cluster. The zero value is one broker on a free loopback port.
@@ -93,7 +93,7 @@ type Options struct {
 	// Storage selects a data directory. The zero value keeps everything in memory.
 	Storage persist.Options
 	// Audience selects the wording of advice in messages.
-	Audience audience.Audience
+	Audience textfmt.Audience
 	// Guard, if set, rejects writes when the process is short of memory.
 	Guard *memguard.Guard
 	// Retention, if set, decides which periodic retention checks take place.

@@ -105,7 +105,7 @@ var restrictions = []restriction{{
 	folder: "internal",
 	except: append([]string{
 		"internal/kafka/errcode", "internal/kafka/javatext", "internal/kafka/records",
-		"internal/kafka/wire", "internal/collections/sorted", "internal/text/audience", "internal/text/display",
+		"internal/kafka/wire", "internal/collections/sorted", "internal/text/display",
 		"internal/text/textfmt",
 	}, rulePackages...),
 	why: "a state machine uses only other state machines, constant tables and pure functions",

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // AfterReal runs fn on the control loop after d of real time, unless the cluster closes first.
@@ -25,13 +25,13 @@ type Env struct {
 	Clock  *clock
 	Log    *slog.Logger
 
-	Audience audience.Audience // of messages
+	Audience textfmt.Audience // of messages
 }
 
 // Options configures an Env.
 type Options struct {
 	Logger      *slog.Logger      // nil discards
-	Audience    audience.Audience // of messages
+	Audience    textfmt.Audience  // of messages
 	ManualClock time.Time         // the start of a manual clock; zero selects wall-clock time
 	OnUserError func(text string) // called for a failure in a user's callback; may be nil
 	OnBug       func(text string) // called for a defect in fakekafka; may be nil

@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // maxRemoved is how many removed members a group remembers. An older one returns as a new client.
@@ -20,7 +20,7 @@ const maxRemoved = 1024
 
 // Table holds the Group of each group ID that has any state. It outlives the shards.
 type Table struct {
-	Audience audience.Audience
+	Audience textfmt.Audience
 
 	env      Env
 	controls *groupcontrol.Store

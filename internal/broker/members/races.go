@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // raceWindow is the longest time between two changes that a failure reports as a race.
@@ -96,7 +96,7 @@ func (g *Group) noteLeave(r *record) {
 		return
 	}
 	// In Go, the leaves of a running process cannot be combined. Other tests mark the stop themselves.
-	if p.Stop() == NotStopping && g.table.Audience == audience.Go {
+	if p.Stop() == NotStopping && g.table.Audience == textfmt.ForGo {
 		return
 	}
 	if r.outlives {

@@ -12,14 +12,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // misses collects the evidence that a pattern of AtMostOnce cannot match the records that it is
 // meant for, and so misses a duplicate. Too few records for a duplicate are no such evidence.
 type misses struct {
 	patterns []Pattern
-	audience audience.Audience
+	audience textfmt.Audience
 
 	count int // of the records that match no pattern
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -39,11 +39,11 @@ type Record struct {
 	Producer int64 // the producer ID, if Hidden is InOpenTransaction
 	Removed  bool  // the log no longer has it; see Source.ScanHistory
 
-	audience   audience.Audience // of messages about the record
-	accepted   bool              // by an evaluation that ignores order
-	fits       bool              // the pattern tried matches the record
-	tried      int32             // a position in the patterns of an ordered evaluation, plus 1
-	hasSubject bool              // the schema registry has a subject for the values of its topic
+	audience   textfmt.Audience // of messages about the record
+	accepted   bool             // by an evaluation that ignores order
+	fits       bool             // the pattern tried matches the record
+	tried      int32            // a position in the patterns of an ordered evaluation, plus 1
+	hasSubject bool             // the schema registry has a subject for the values of its topic
 	decode     *Decoder
 	schemas    schemas.Registry // nil if the cluster has none
 	doc        *document        // the parsed value, once a pattern has needed it

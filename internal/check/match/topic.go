@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -51,7 +50,7 @@ type Topic struct {
 	ReadCommitted bool
 	Decode        *Decoder         // may be nil; a pointer tells decoders apart
 	Schemas       schemas.Registry // nil if the cluster has none
-	Audience      audience.Audience
+	Audience      textfmt.Audience
 	Memory        Memory
 }
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file finds the records that are hidden from a search that proves absence. Such a search waits
@@ -110,7 +110,7 @@ func (s *Search) whyDeleted(from map[int32]int64, content string, needed func(pa
 }
 
 // checkEarlier is the remedy for a test that has not expected a deleted record to count.
-func checkEarlier(a audience.Audience) string {
+func checkEarlier(a textfmt.Audience) string {
 	return a.Pick("assert before retention, compaction, MaxMemory or DeleteRecords removes records, or use Records to see what is left",
 		"assert before retention, compaction, -max-memory or a request removes records, or read the records to see what is left")
 }

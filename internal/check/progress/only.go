@@ -11,7 +11,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -22,9 +21,9 @@ func (c *Checker) Only(topics ledger.Topics) *Checker {
 	return c
 }
 
-func (c *Checker) audience() audience.Audience {
+func (c *Checker) audience() textfmt.Audience {
 	if c.broker == nil {
-		return audience.Go
+		return textfmt.ForGo
 	}
 	return c.broker.Audience
 }

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -69,7 +69,7 @@ type Encoder struct {
 	// MaxMessageBytes is the topic's config, or 0 if it is unknown. Encoding stops at that size.
 	MaxMessageBytes int
 	// Audience selects the wording of errors.
-	Audience audience.Audience
+	Audience textfmt.Audience
 }
 
 // Encode returns a key or a value in the wire format. Without a selector it uses the topic's

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // account is the state of one group on one partition. The partition's lock guards it.
@@ -18,7 +18,7 @@ type account struct {
 	tp     TopicPartition
 	closed bool
 
-	audience audience.Audience // of its findings
+	audience textfmt.Audience // of its findings
 
 	owner  *period  // nil while no member owns the partition
 	last   *period  // the current or the latest period

@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const (
@@ -122,7 +122,7 @@ type Env interface {
 
 // Ledger holds the state of all groups.
 type Ledger struct {
-	Audience audience.Audience // of findings; set it before use
+	Audience textfmt.Audience // of findings; set it before use
 
 	env     Env
 	seq     atomic.Uint64

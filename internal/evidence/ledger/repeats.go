@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // repeats are the records of one partition that handlers have reported more than once.
@@ -106,7 +106,7 @@ type Sent struct {
 	Client    string
 }
 
-func (s Sent) unreported(to audience.Audience) Finding {
+func (s Sent) unreported(to textfmt.Audience) Finding {
 	text := fmt.Sprintf("cannot check %s-%d: %s", s.Topic, s.Partition, to.Pick(
 		"the group was sent records, but MarkHandled was never called", "the group was sent records, but none was marked as handled"))
 	return Finding{At: s.At, Client: s.Client, Topic: s.Topic, Text: text, Uncertain: true}

@@ -1,4 +1,5 @@
-// Package textfmt formats counts, lists, partition sets and shell words for messages.
+// Package textfmt builds the messages that users read. It formats counts, lists and partition sets,
+// chooses the wording for an audience, hides secrets, and marks errors and warnings for the command.
 package textfmt
 
 import (

@@ -22,8 +22,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -50,7 +50,7 @@ func (c Config) Named(err error) error {
 
 // ClusterOptions returns the options that a server and a search share.
 func (c Config) ClusterOptions() []fakekafka.Option {
-	wording := core.Set(func(o *core.Options) { o.Broker.Audience = audience.AnyLanguage })
+	wording := core.Set(func(o *core.Options) { o.Broker.Audience = textfmt.ForAnyLanguage })
 	return append(c.Spec.Options(), c.Input.Option(), wording)
 }
 
