@@ -23,7 +23,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
 	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -181,9 +180,9 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 	for _, name := range sorted.Keys(o.Config) {
 		switch noEffect, _ := catalog.Check(name, o.Config[name]); { // config.New has reported errors
 		case catalog.Ignores(name):
-			o.Logger.WarnContext(harmless.IgnoredSetting.About(name), "Apache Kafka "+o.Release.String()+" does not have this config and ignores it", "config", name)
+			o.Logger.WarnContext(textfmt.IgnoredSetting.About(name), "Apache Kafka "+o.Release.String()+" does not have this config and ignores it", "config", name)
 		case authz.Unused(name, o.Config, o.ACLs):
-			o.Logger.WarnContext(harmless.IgnoredSetting.About(name), "this config has no effect without "+authz.ClassConfig, "config", name)
+			o.Logger.WarnContext(textfmt.IgnoredSetting.About(name), "this config has no effect without "+authz.ClassConfig, "config", name)
 		case name == "zookeeper.connect" && o.usesZooKeeper():
 		case noEffect && config.IsTuning(name):
 			tuning = append(tuning, name)
@@ -191,9 +190,9 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
 		case realm.Unused(name) && len(realm.PrefixedForms(name)) > 0:
 			text := "as in Kafka, this config has no effect on a SASL_SSL listener without its prefix; set " + strings.Join(realm.PrefixedForms(name), " and ")
-			o.Logger.WarnContext(harmless.UnusedSetting.About(name), text, "config", name)
+			o.Logger.WarnContext(textfmt.UnusedSetting.About(name), text, "config", name)
 		case realm.Unused(name):
-			o.Logger.WarnContext(harmless.UnusedSetting.About(name), "this Kafka config has no effect on this cluster's listeners",
+			o.Logger.WarnContext(textfmt.UnusedSetting.About(name), "this Kafka config has no effect on this cluster's listeners",
 				"config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
 		}
 	}

@@ -6,14 +6,14 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // message is a line of the log about a service.
 type message struct {
 	level slog.Level
 	text  string
-	mark  harmless.Mark // of a harmless warning
+	mark  textfmt.HarmlessMark // of a harmless warning
 }
 
 func (s *service) log(level slog.Level, format string, args ...any) {
@@ -24,8 +24,8 @@ func (s *service) log(level slog.Level, format string, args ...any) {
 func (s *service) warn(format string, args ...any) { s.log(slog.LevelWarn, format, args...) }
 
 // warnHarmless reports a likely mistake in the file that cannot change the result of a test.
-func (s *service) warnHarmless(kind harmless.Kind, name, text string) {
-	s.messages = append(s.messages, message{slog.LevelWarn, text, harmless.Mark{Kind: kind, Name: name}})
+func (s *service) warnHarmless(kind textfmt.Harmless, name, text string) {
+	s.messages = append(s.messages, message{slog.LevelWarn, text, textfmt.HarmlessMark{Kind: kind, Name: name}})
 }
 
 // note reports a difference from Docker that needs no action.

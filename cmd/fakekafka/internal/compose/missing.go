@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file decides whether the required variables that have no value matter to what is served.
@@ -109,7 +109,7 @@ func (l *loaded) checkMissing(o Options) error {
 		if users[name] != nil {
 			text = "service " + namesOf(users[name]) + ": " + text
 		}
-		o.Log.WarnContext(harmless.UnsetVariable.About(name), text)
+		o.Log.WarnContext(textfmt.UnsetVariable.About(name), text)
 	}
 	return nil
 }

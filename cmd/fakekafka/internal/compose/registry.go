@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const defaultRegistryPort = 8081
@@ -105,6 +105,6 @@ func (s *service) registryPort() hostPort {
 			return found[0]
 		}
 	}
-	s.warnHarmless(harmless.Unpublished, s.Name, "it publishes no port, but it is served on localhost")
+	s.warnHarmless(textfmt.Unpublished, s.Name, "it publishes no port, but it is served on localhost")
 	return hostPort{number: inside[0].port}
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const ubuntuLatest = "3.1" // the release in the tags latest and edge
@@ -27,7 +27,7 @@ func (s *service) ubuntuEnviron(environ []string) []string {
 		}
 	}
 	if names := strings.Join(ignored, ", "); names != "" {
-		s.warnHarmless(harmless.IgnoredSetting, names, "Ubuntu's image ignores "+names+", and so does fakekafka; mount "+file+" instead")
+		s.warnHarmless(textfmt.IgnoredSetting, names, "Ubuntu's image ignores "+names+", and so does fakekafka; mount "+file+" instead")
 	}
 	if r, _ := release.Find(s.image.release(true)); r.Before(4, 0) {
 		kept["KAFKA_ZOOKEEPER_CONNECT"] = cmp.Or(vars["ZOOKEEPER_HOST"], "zookeeper") + ":" + cmp.Or(vars["ZOOKEEPER_PORT"], "2181")

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // heldWarnings are the harmless warnings that wait for the next Flush.
 type heldWarnings struct {
 	mu      sync.Mutex
-	names   map[harmless.Kind][]string // nil unless warnings are held
+	names   map[textfmt.Harmless][]string // nil unless warnings are held
 	count   int
 	logLast func()
 }
@@ -25,13 +25,13 @@ func (l *Log) HoldHarmless() {
 	l.held.mu.Lock()
 	defer l.held.mu.Unlock()
 	if !l.Enabled(context.Background(), slog.LevelDebug) {
-		l.held.names = map[harmless.Kind][]string{}
+		l.held.names = map[textfmt.Harmless][]string{}
 	}
 }
 
 // add holds a record for a handler, and reports whether it did.
 func (h *heldWarnings) add(ctx context.Context, to slog.Handler, r slog.Record) bool {
-	mark, ok := harmless.MarkOf(ctx)
+	mark, ok := textfmt.HarmlessMarkOf(ctx)
 	if !ok {
 		return false
 	}

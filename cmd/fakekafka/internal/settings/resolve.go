@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // resolve returns the settings for a broker of a Kafka release, or of the default one if version is
@@ -45,7 +45,7 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 			case config.IsHarmless(name) || (e.advice != "" && config.IsHarmless(settingOf(e.label))):
 				log.Info(text)
 			case e.asInImage:
-				log.WarnContext(harmless.IgnoredSetting.About(e.label), text)
+				log.WarnContext(textfmt.IgnoredSetting.About(e.label), text)
 			default:
 				log.Warn(text)
 			}
@@ -58,7 +58,7 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 		case !known && e.files != nil && e.files.inferred: // the scripts of an unknown image may read it
 			log.Warn("ignored "+err.Error(), "source", e.source)
 		case !known: // Kafka also starts in this case
-			log.WarnContext(harmless.IgnoredSetting.About(e.label), "ignored "+err.Error(), "source", e.source)
+			log.WarnContext(textfmt.IgnoredSetting.About(e.label), "ignored "+err.Error(), "source", e.source)
 		case noEffect && config.IsHarmless(name):
 			unused = append(unused, e.label)
 		case noEffect:
