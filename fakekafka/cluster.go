@@ -15,7 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
@@ -84,7 +84,7 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 func New(opts ...Option) (*Cluster, error) {
 	o, err := core.Collect(opts)
 	if err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	return start(o, nil)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/avro"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsonschema"
@@ -97,7 +97,7 @@ func (r *Registry) start(opts []Option) (err error) {
 	defer r.mu.Unlock()
 	r.options, err = collect(opts)
 	if err != nil {
-		return malformed.Mark(err)
+		return textfmt.Malformed(err)
 	}
 	r.options.store.Memory = r.host.MemoryGuard().Capacity()
 	if r.store, err = store.Open(r.host.RegistryLog(), languages, r.options.store); err != nil {

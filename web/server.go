@@ -21,7 +21,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/page"
 	"github.com/fakekafka/fakekafka/internal/run/ports"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/web/internal/api"
 	"github.com/fakekafka/fakekafka/web/internal/guard"
 )
@@ -53,7 +53,7 @@ func NewHandler(k *fakekafka.Cluster, opts ...Option) (http.Handler, error) {
 	case o.token == "" && k.RequiresAuthentication():
 		return nil, errors.New("web: the cluster requires authentication, so the HTTP API needs the option Token")
 	case strings.ContainsFunc(o.token, func(r rune) bool { return r <= ' ' || r > '~' }):
-		return nil, malformed.Mark(errors.New("web: the token must consist of printable ASCII characters without spaces"))
+		return nil, textfmt.Malformed(errors.New("web: the token must consist of printable ASCII characters without spaces"))
 	}
 	g := guard.Guard{Token: o.token}
 	endpoints, health := api.New(k)

@@ -23,7 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Cluster is a running set of brokers. It wires the components together; none of them refers to it.
@@ -96,19 +96,19 @@ func New(o Options) (*Cluster, error) {
 // build creates the components, from the bottom up, and plans the initial topics. It starts nothing.
 func build(o Options) (_ *Cluster, err error) {
 	if err := o.complete(); err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	c := &Cluster{options: o, handlers: cmp.Or(o.handlers, handlers())}
 	brokers := o.brokers()
 	configs, err := o.configs(brokers, c.listenersOf)
 	if err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	realm, err := c.newRealm()
 	if _, isFileError := errors.AsType[*fs.PathError](err); isFileError {
 		return nil, err
 	} else if err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	o.warnUnused(realm)
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, Audience: o.Audience, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
@@ -136,7 +136,7 @@ func build(o Options) (_ *Cluster, err error) {
 	})
 	c.Security = security.New(e, c.Servers)
 	if c.Authorizer, err = authz.New(e, c.Meta, c.Journal, o.Config, o.ACLs); err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(

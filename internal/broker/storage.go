@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // openStorage opens the data directory, if there is one.
@@ -45,7 +45,7 @@ func (c *Cluster) populate() (err error) {
 	if rejected, ok := errors.AsType[*protocol.APIError](err); ok && rejected.Code == wire.PolicyViolation {
 		return err // the topic is valid, but does not fit in memory
 	}
-	return malformed.Mark(err)
+	return textfmt.Malformed(err)
 }
 
 // durable adds the storage stage to a handler. Without a data directory it adds nothing.

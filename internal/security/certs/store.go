@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Store holds the TLS state of a cluster. It is safe for concurrent use.
@@ -203,7 +203,7 @@ func (s *Store) ClientConfig() *tls.Config {
 func (s *Store) ClientCertificate(subject string) (*tls.Certificate, error) {
 	raw, err := encodeSubject(subject)
 	if err != nil {
-		return nil, malformed.Mark(err)
+		return nil, textfmt.Malformed(err)
 	}
 	return issue(&x509.Certificate{RawSubject: raw, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, s.ca)
 }

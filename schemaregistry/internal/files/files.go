@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
@@ -61,13 +61,13 @@ func Load(args []string, languages map[string]format.Language, register Register
 	for _, arg := range args {
 		more, err := l.parseArgument(arg)
 		if err != nil {
-			return malformed.Mark(err)
+			return textfmt.Malformed(err)
 		}
 		requests = append(requests, more...)
 	}
 	for i := 0; i < len(l.files); i++ { // resolve may add files
 		if err := l.resolve(l.files[i]); err != nil {
-			return malformed.Mark(err)
+			return textfmt.Malformed(err)
 		}
 	}
 	for _, r := range requests {
@@ -197,7 +197,7 @@ func (l *loader) registerOnce(f *file) error {
 		return nil
 	}
 	if f.visiting {
-		return malformed.Mark(fmt.Errorf("%s: the file refers to itself through other files, which a registry cannot store", f.path))
+		return textfmt.Malformed(fmt.Errorf("%s: the file refers to itself through other files, which a registry cannot store", f.path))
 	}
 	f.visiting = true
 	for i, target := range f.targets {
@@ -220,7 +220,7 @@ func (l *loader) registerOnce(f *file) error {
 // explain adds the path to a registration error, and the remedy if the error names an absent import.
 func (f *file) explain(err error) error {
 	if e, ok := errors.AsType[*store.Error](err); ok && (e.Code == store.InvalidSchema || e.Code == store.InvalidSubject) {
-		err = malformed.Mark(err)
+		err = textfmt.Malformed(err)
 	}
 	for i, name := range f.needs {
 		if f.targets[i] == nil && strings.Contains(err.Error(), strconv.Quote(name)) {

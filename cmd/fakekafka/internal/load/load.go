@@ -20,7 +20,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Options say which files to load.
@@ -181,7 +181,7 @@ func (t *topicLoad) create(topic *fakekafka.TopicHandle, configs ...fakekafka.To
 		err = fmt.Errorf("-load: cannot create topic %q (TOPIC=FILE sets another name): %w", topic.Name(), errors.Unwrap(cmp.Or(createErr, err)))
 	}
 	if core.IsInvalidTopicName(createErr) {
-		err = malformed.Mark(err)
+		err = textfmt.Malformed(err)
 	}
 	return info, err
 }

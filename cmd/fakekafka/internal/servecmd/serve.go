@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // session is the servers of one call of the command.
@@ -83,7 +83,7 @@ func (s *session) abandon(err error) (int, error) {
 	for _, each := range s.servers {
 		each.Abandon()
 	}
-	if malformed.Is(err) {
+	if textfmt.IsMalformed(err) {
 		return console.ExitUsage, err
 	}
 	return console.ExitFailure, err

@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 var flagTerms = []struct {
@@ -27,5 +27,5 @@ func NewCluster(opts []fakekafka.Option) (*fakekafka.Cluster, error) {
 	for _, term := range flagTerms {
 		text = term.option.ReplaceAllString(text, term.flag)
 	}
-	return nil, malformed.Reword(err, text)
+	return nil, textfmt.Reword(err, text)
 }

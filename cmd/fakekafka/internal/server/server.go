@@ -22,7 +22,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/text/malformed"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 	"github.com/fakekafka/fakekafka/web"
 )
@@ -45,7 +44,7 @@ func (c Config) Named(err error) error {
 	if c.Name == "" {
 		return err
 	}
-	return malformed.Reword(err, fmt.Sprintf("service %s: %s", c.Name, strings.TrimPrefix(err.Error(), "fakekafka: ")))
+	return textfmt.Reword(err, fmt.Sprintf("service %s: %s", c.Name, strings.TrimPrefix(err.Error(), "fakekafka: ")))
 }
 
 // ClusterOptions returns the options that a server and a search share.
