@@ -23,7 +23,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -187,13 +186,13 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 		case noEffect && config.IsTuning(name):
 			tuning = append(tuning, name)
 		case noEffect:
-			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
+			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", textfmt.HideSecrets(catalog.Redact(name, o.Config[name])))
 		case realm.Unused(name) && len(realm.PrefixedForms(name)) > 0:
 			text := "as in Kafka, this config has no effect on a SASL_SSL listener without its prefix; set " + strings.Join(realm.PrefixedForms(name), " and ")
 			o.Logger.WarnContext(textfmt.UnusedSetting.About(name), text, "config", name)
 		case realm.Unused(name):
 			o.Logger.WarnContext(textfmt.UnusedSetting.About(name), "this Kafka config has no effect on this cluster's listeners",
-				"config", name, "value", secrets.Hide(catalog.Redact(name, o.Config[name])))
+				"config", name, "value", textfmt.HideSecrets(catalog.Redact(name, o.Config[name])))
 		}
 	}
 	for _, user := range o.Security.Replaced {

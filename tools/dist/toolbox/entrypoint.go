@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const brokerPath = "/usr/bin/fakekafka"
@@ -32,7 +32,7 @@ func entrypoint(args []string) int {
 	default:
 		code = 126
 	}
-	fmt.Fprintln(os.Stderr, "fakekafka:", secrets.Hide(err.Error()))
+	fmt.Fprintln(os.Stderr, "fakekafka:", textfmt.HideSecrets(err.Error()))
 	return code
 }
 

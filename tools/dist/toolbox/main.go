@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // A tool writes its result to stdout and warnings to stderr.
@@ -43,6 +43,6 @@ func runTool(name string, args []string, stdout, stderr io.Writer) int {
 	if err == nil || errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
-	fmt.Fprintf(stderr, "%s: %s\n", name, secrets.Hide(err.Error()))
+	fmt.Fprintf(stderr, "%s: %s\n", name, textfmt.HideSecrets(err.Error()))
 	return 1
 }

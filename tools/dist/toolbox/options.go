@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // arity says how many values an option takes.
@@ -79,6 +79,6 @@ func parseOptions(known map[string]arity, args []string, stdout io.Writer) (o op
 // ["CMD", "kafka-topics", "--list", ..., "||", "exit 1"] exist and pass.
 func warnIgnored(stderr io.Writer, args []string) {
 	if len(args) > 0 {
-		fmt.Fprintf(stderr, "warning: ignoring the arguments %q\n", secrets.Known(nil).HideCommand(args))
+		fmt.Fprintf(stderr, "warning: ignoring the arguments %q\n", textfmt.Secrets(nil).HideCommand(args))
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/security/jaas"
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file knows which flags take secrets. It also finds the arguments that may be secrets although
@@ -44,7 +44,7 @@ func (g Given) CutSecret() (public, secret string) {
 }
 
 // Secrets returns the passwords and tokens of the flags, and those of a cluster's users.
-func (f *Flags) Secrets(spec clusterspec.Spec) secrets.Known {
+func (f *Flags) Secrets(spec clusterspec.Spec) textfmt.Secrets {
 	values := slices.Collect(maps.Keys(spec.Tokens))
 	for _, a := range spec.Users {
 		values = append(values, a.Password)
@@ -56,7 +56,7 @@ func (f *Flags) Secrets(spec clusterspec.Spec) secrets.Known {
 			values = slices.AppendSeq(append(values, module.Options["password"]), maps.Values(module.Users()))
 		}
 	}
-	return secrets.NewKnown(values...)
+	return textfmt.NewSecrets(values...)
 }
 
 // noteStray notes the first of the remaining arguments if it directly follows a flag for a secret.

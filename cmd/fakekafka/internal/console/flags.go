@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // These match the errors of package flag, which has no error types.
@@ -28,5 +28,5 @@ func ParseFlags(fs *flag.FlagSet, args []string) error {
 		return err
 	}
 	text := invalidValue.ReplaceAllString(err.Error(), "$1")
-	return errors.New(invalidName.ReplaceAllString(text, "${1}"+secrets.Hidden))
+	return errors.New(invalidName.ReplaceAllString(text, "${1}"+textfmt.Hidden))
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // The exit codes that all subcommands share.
@@ -27,7 +27,7 @@ type Output struct {
 // Error prints the lines of an error, without the secrets in them.
 func (o Output) Error(lines ...string) {
 	for i, line := range lines {
-		lines[i] = secrets.Hide(o.hideArgument(line))
+		lines[i] = textfmt.HideSecrets(o.hideArgument(line))
 	}
 	if o.JSON {
 		o.Log.Error(strings.Join(lines, "\n"))
@@ -44,10 +44,10 @@ func (o Output) hideArgument(line string) string {
 	if o.Secret == "" {
 		return line
 	}
-	line = strings.ReplaceAll(line, strconv.Quote(o.Secret), secrets.Hidden)
+	line = strings.ReplaceAll(line, strconv.Quote(o.Secret), textfmt.Hidden)
 	// Errors quote an argument unless they take it for a path. Any other secret may be a common word.
 	if strings.ContainsAny(o.Secret, `/\`) {
-		line = strings.ReplaceAll(line, o.Secret, secrets.Hidden)
+		line = strings.ReplaceAll(line, o.Secret, textfmt.Hidden)
 	}
 	return line
 }

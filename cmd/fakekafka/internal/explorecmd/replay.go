@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // replayCommand returns the command line of this search with -replay added and its secrets hidden.
 // It omits -html, so that a replay does not replace the report of the search.
-func (f *Command) replayCommand(program, schedule string, known secrets.Known) []shell.Line {
+func (f *Command) replayCommand(program, schedule string, known textfmt.Secrets) []shell.Line {
 	if strings.Contains(program, "go-build") { // go run removes its binary
 		program = "fakekafka"
 	}
@@ -20,11 +20,11 @@ func (f *Command) replayCommand(program, schedule string, known secrets.Known) [
 		switch public, secret := g.CutSecret(); {
 		case g.Name == "replay" || g.Name == "html":
 		case secret != "":
-			args = append(args, "-"+g.Name, public+secrets.Hidden)
+			args = append(args, "-"+g.Name, public+textfmt.Hidden)
 		case g.Name == "setup" || g.Name == "check":
 			args = append(args, "-"+g.Name, known.HideArgument(g.Value))
 		case !g.IsBool:
-			args = append(args, "-"+g.Name, secrets.Hide(g.Value))
+			args = append(args, "-"+g.Name, textfmt.HideSecrets(g.Value))
 		case g.Value == "true":
 			args = append(args, "-"+g.Name)
 		default:
@@ -37,8 +37,8 @@ func (f *Command) replayCommand(program, schedule string, known secrets.Known) [
 
 // checkFilledIn rejects a replay command that still lacks a secret. Its worker would fail to log in.
 func (f *Command) checkFilledIn() error {
-	const advice = "%s has " + secrets.Hidden + ", which a replay command prints in place of a password or token; write the secret there"
-	isHidden := func(arg string) bool { return strings.Contains(arg, secrets.Hidden) }
+	const advice = "%s has " + textfmt.Hidden + ", which a replay command prints in place of a password or token; write the secret there"
+	isHidden := func(arg string) bool { return strings.Contains(arg, textfmt.Hidden) }
 	for _, g := range f.shared.Given {
 		if isHidden(g.Value) {
 			return fmt.Errorf(advice, "-"+g.Name)

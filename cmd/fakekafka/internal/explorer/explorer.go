@@ -20,8 +20,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
 	"github.com/fakekafka/fakekafka/internal/search/report"
-	"github.com/fakekafka/fakekafka/internal/text/secrets"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Config describes a search.
@@ -51,7 +51,7 @@ type Config struct {
 	Settle     time.Duration // for the work that follows the last commit
 
 	// Secrets are hidden in the worker's command, and in the output of every child.
-	Secrets secrets.Known
+	Secrets textfmt.Secrets
 	// ReplayCommand returns the command line that replays a schedule.
 	ReplayCommand func(schedule string) []shell.Line
 	// Notes are lines for the report about what these settings cannot show.

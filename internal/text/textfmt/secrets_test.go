@@ -1,4 +1,4 @@
-package secrets
+package textfmt
 
 import (
 	"testing"
@@ -24,7 +24,7 @@ func TestHide(t *testing.T) {
 		`MYSQL_PWD=pw PWD=/app BYPASS=1`:                     `MYSQL_PWD=[hidden] PWD=/app BYPASS=1`,
 		`password=$ecret`:                                    `password=[hidden]`,
 	} {
-		require.Equal(t, want, Hide(text))
+		require.Equal(t, want, HideSecrets(text))
 	}
 }
 
@@ -35,12 +35,12 @@ func TestHideKeepsOtherText(t *testing.T) {
 		`-acl "allow User:alice@EXAMPLE.COM read": want more`, `PGPASSWORD="$PW" psql postgres://app:${PW}@db`,
 		"the argument after -oauth-token is not a flag",
 	} {
-		require.Equal(t, text, Hide(text))
+		require.Equal(t, text, HideSecrets(text))
 	}
 }
 
 func TestHideCommand(t *testing.T) {
-	known := NewKnown("horse", "", "horse-7", "password", "long-horse")
+	known := NewSecrets("horse", "", "horse-7", "password", "long-horse")
 	for _, c := range [][2][]string{
 		{{"worker", "-login", "alice:horse-7", "-p", "horse", "horses"}, {"worker", "-login", "alice:[hidden]", "-p", "[hidden]", "horses"}},
 		{{"worker", "--db-password", "a b", "--token=c d", "-topic", "in"}, {"worker", "--db-password", "[hidden]", "--token=[hidden]", "-topic", "in"}},

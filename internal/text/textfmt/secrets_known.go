@@ -1,4 +1,4 @@
-package secrets
+package textfmt
 
 import (
 	"cmp"
@@ -9,12 +9,12 @@ import (
 	"unicode/utf8"
 )
 
-// Known holds the passwords and tokens that a user has given to a cluster. The user's own programs
+// Secrets holds the passwords and tokens that a user has given to a cluster. The user's own programs
 // may repeat them in any form.
-type Known []string
+type Secrets []string
 
-// NewKnown puts the longest values first, because one may contain another.
-func NewKnown(values ...string) Known {
+// NewSecrets puts the longest values first, because one may contain another.
+func NewSecrets(values ...string) Secrets {
 	values = slices.DeleteFunc(slices.Clone(values), func(v string) bool { return strings.TrimSpace(v) == "" })
 	slices.SortFunc(values, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
 	return slices.Compact(values)
@@ -24,7 +24,7 @@ func NewKnown(values ...string) Known {
 const minUnmistakable = 8
 
 // Hide replaces each known secret. It leaves a short one where it is a part of a longer word.
-func (k Known) Hide(text string) string {
+func (k Secrets) Hide(text string) string {
 	for _, secret := range k {
 		parts := strings.Split(text, secret)
 		var b strings.Builder
@@ -49,23 +49,23 @@ const secretFlag = `(?i)--?(?:\w[\w.-]*)?` + secretName
 var (
 	// flagArgument matches a flag for a secret, and its value if that is in the same argument.
 	flagArgument = regexp.MustCompile(`(?s)^(` + secretFlag + `)(=.+)?$`)
-	// flagInScript is not a rule of Hide, because our own errors name such flags in sentences.
+	// flagInScript is not a rule of HideSecrets, because our own errors name such flags in sentences.
 	flagInScript = regexp.MustCompile(`(?:^|\s)` + secretFlag + ` +(?:"([^"]+)"|'([^']+)'|([^\s"'-]\S*?)["';)]*(?:\s|$))`)
 )
 
 // HideArgument replaces the known and the recognized secrets in an argument of any program. The
 // argument may be a shell script.
-func (k Known) HideArgument(arg string) string {
+func (k Secrets) HideArgument(arg string) string {
 	if m := flagArgument.FindStringSubmatch(arg); m != nil && m[2] != "" {
 		return m[1] + "=" + Hidden
 	} else if m != nil { // the flag's name stays, even if "password" is a password
 		return arg
 	}
-	return k.Hide(hideMatches(flagInScript, Hide(arg)))
+	return k.Hide(hideMatches(flagInScript, HideSecrets(arg)))
 }
 
 // HideCommand returns a command without its secrets.
-func (k Known) HideCommand(args []string) []string {
+func (k Secrets) HideCommand(args []string) []string {
 	hidden := make([]string, len(args))
 	isSecret := false
 	for i, arg := range args {

@@ -1,5 +1,4 @@
-// Package secrets removes passwords and tokens from messages that repeat a user's input.
-package secrets
+package textfmt
 
 import (
 	"regexp"
@@ -13,8 +12,8 @@ const Hidden = "[hidden]"
 // secretName matches the end of the name of a setting, variable or flag whose value is a secret.
 const secretName = `(?:password|passwd|[._-](?:pass|pwd)|token|secret|(?:secret|api)[._-]?key)`
 
-// rules match a secret by the text around it. Their one group that matches is the secret.
-var rules = []*regexp.Regexp{
+// secretRules match a secret by the text around it. Their one group that matches is the secret.
+var secretRules = []*regexp.Regexp{
 	// The password of a URL, or else its user, which is then often a token. A URL that was taken for
 	// a path has only one slash left.
 	regexp.MustCompile(`(?:://|https?:[/\\]\b)(?:[^\s/:@]*:(\S+)|([^\s/]+))@`),
@@ -30,9 +29,10 @@ var rules = []*regexp.Regexp{
 // variable matches a shell's variable. It names a secret without showing it.
 var variable = regexp.MustCompile(`^\$(?:[A-Z_][A-Z\d_]*|\{\w+\})$`)
 
-// Hide replaces the secrets that it recognizes in a text.
-func Hide(text string) string {
-	for _, rule := range rules {
+// HideSecrets replaces the secrets that it recognizes in a text, such as a message that repeats a
+// user's input.
+func HideSecrets(text string) string {
+	for _, rule := range secretRules {
 		text = hideMatches(rule, text)
 	}
 	return text
