@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The module web/webtests checks requests and responses against the specification.
+// The module clienttests/web checks requests and responses against the specification.
 func TestSpecificationListsEveryRoute(t *testing.T) {
 	var specified []string
 	var path string
