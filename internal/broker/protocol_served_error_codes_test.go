@@ -68,7 +68,7 @@ func TestRecordedErrorsAreListed(t *testing.T) {
 		Expect            any
 	}
 	recorded := map[wire.Key]map[wire.Code]bool{}
-	root := filepath.Join("..", "..", "conformance", "golden")
+	root := filepath.Join("..", "..", "clienttests", "conformance", "golden")
 	require.NoError(t, filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".json" {
 			return err

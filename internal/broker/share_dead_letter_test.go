@@ -18,7 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// The scenarios in conformance/golden/share-groups/dead-letters compare the letters with Kafka's.
+// The scenarios in clienttests/conformance/golden/share-groups/dead-letters compare the letters with Kafka's.
 
 const letterTopicConfig = "errors.deadletterqueue.topic.name"
 

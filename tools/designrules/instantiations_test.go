@@ -22,7 +22,7 @@ import (
 
 var (
 	// notForUsers matches the packages that no user imports.
-	notForUsers = regexp.MustCompile(`/(internal|cmd|tools|clienttests|conformance|examples)(/|$)`)
+	notForUsers = regexp.MustCompile(`/(internal|cmd|tools|clienttests|examples)(/|$)`)
 	// instantiation matches a function with type arguments in the compiler's assembly listing.
 	instantiation = regexp.MustCompile(`(?m)^(\S+\[.*) STEXT `)
 	// nonStandard matches an instantiation of the generics of any module, or with the types of one.

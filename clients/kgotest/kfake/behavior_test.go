@@ -1,6 +1,6 @@
 package kfake_test
 
-// conformance/kfake also runs this file against franz-go's kfake, with only the import changed. It must
+// clienttests/conformance/kfake also runs this file against franz-go's kfake, with only the import changed. It must
 // therefore stand alone, and use nothing that kfake lacks.
 
 import (

@@ -10,7 +10,7 @@ go test -c -o "$work/test" .
 client=127.0.0.1:$((port + 2)) strict=127.0.0.1:$((port + 3))
 listeners=PLAINTEXT://127.0.0.1:$port,CLIENT://$client,STRICT://$strict
 mapfile -t settings < testdata/server.properties
-../../conformance/apache-kafka/start.sh "$work/kafka" "$port" "${settings[@]}" \
+../conformance/apache-kafka/start.sh "$work/kafka" "$port" "${settings[@]}" \
   "listeners=$listeners,CONTROLLER://127.0.0.1:$((port + 1))" "advertised.listeners=$listeners" \
   listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CLIENT:SASL_PLAINTEXT,STRICT:SASL_PLAINTEXT \
   > "$work/out" &

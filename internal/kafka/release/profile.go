@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
-// profiles holds what conformance/releases/record has read from live brokers. Each line is a kind, a tab
+// profiles holds what clienttests/conformance/releases/record has read from live brokers. Each line is a kind, a tab
 // and the kind's columns.
 //
 //go:embed profiles

@@ -114,7 +114,7 @@ def repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a repository with the working tree's files, except for test data."""
     copy = tmp_path_factory.mktemp("repository")
     flags = ["-z", "--cached", "--others", "--exclude-standard"]
-    skipped = [":!conformance", ":!clienttests", ":!*/testdata/*", ":!*_test.go"]
+    skipped = [":!clienttests", ":!*/testdata/*", ":!*_test.go"]
     for name in git(CHECKOUT, "ls-files", *flags, *skipped).split("\0"):
         if (CHECKOUT / name).is_file():
             (copy / name).parent.mkdir(parents=True, exist_ok=True)

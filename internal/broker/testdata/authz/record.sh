@@ -8,7 +8,7 @@ port=${1:-19092}
 sasl=127.0.0.1:$((port + 2))
 clients=PLAINTEXT://127.0.0.1:$port,SASL_PLAINTEXT://$sasl
 data=$(mktemp -d)
-bash ../../conformance/apache-kafka/start.sh "$data/kafka" "$port" \
+bash ../../clienttests/conformance/apache-kafka/start.sh "$data/kafka" "$port" \
   "listeners=$clients,CONTROLLER://127.0.0.1:$((port + 1))" "advertised.listeners=$clients" \
   listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT \
   sasl.enabled.mechanisms=PLAIN \
