@@ -109,7 +109,7 @@ func decodeJWTPart(part string, encoding *base64.Encoding) (o jsonObject, ok boo
 	if err != nil || len(data) == 0 {
 		return nil, err == nil
 	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte(textfile.BOM))))
+	d := json.NewDecoder(textfile.NewReader(bytes.NewReader(data)))
 	d.UseNumber()
 	err = d.Decode(&o)
 	return o, err == nil

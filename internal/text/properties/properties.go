@@ -1,4 +1,8 @@
 // Package properties reads the properties files of Java.
+//
+// It does not use magiconair/properties, whose version 1.19 differs from Java on ordinary files.
+// That library ends a continued value at a CRLF line end, rejects a ruler of equals signs, and
+// turns an escaped surrogate pair into two U+FFFD.
 package properties
 
 import (
@@ -9,6 +13,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf16"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // Property is one entry of a file.
@@ -27,6 +33,9 @@ func Parse(text string) (all []Property, _ error) {
 		line = strings.TrimFunc(line, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 		if logical.Len() == 0 && (line == "" || line[0] == '#' || line[0] == '!') {
 			continue
+		}
+		if err := textfile.Check(line); err != nil {
+			return nil, fmt.Errorf("properties: Line %d: %w", i+1, err)
 		}
 		if backslashes := len(line) - len(strings.TrimRight(line, `\`)); backslashes%2 == 1 {
 			logical.WriteString(line[:len(line)-1])

@@ -11,6 +11,7 @@ func TestPropertiesAsInJava(t *testing.T) {
 	for text, want := range map[string][]Property{
 		"==========\na=3":             {{"", "========="}, {"a", "3"}},
 		"a=b\u00a0c":                  {{"a", "b\u00a0c"}},
+		"a=1,\\\r\n  2\r\nb=3":        {{"a", "1,2"}, {"b", "3"}},
 		":::\n-----\n":                {{"", "::"}, {"-----", ""}},
 		"a 1\nb\t:\t2\nc = = 3\nd\n":  {{"a", "1"}, {"b", "2"}, {"c", "= 3"}, {"d", ""}},
 		"# a=1 \\\nb=2\n  ! c=3":      {{"b", "2"}},

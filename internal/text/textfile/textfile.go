@@ -2,13 +2,11 @@
 package textfile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -20,7 +18,7 @@ const BOM = "\ufeff"
 // IsUTF16 reports whether data starts with a byte order mark of UTF-16, which Windows PowerShell
 // writes for "> file".
 func IsUTF16(data []byte) bool {
-	return bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
+	return strings.HasPrefix(string(data), "\xff\xfe") || strings.HasPrefix(string(data), "\xfe\xff")
 }
 
 // NewReader removes a leading byte order mark, and converts UTF-16 with such a mark to UTF-8. It
@@ -29,22 +27,19 @@ func NewReader(r io.Reader) io.Reader {
 	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// Decode decodes UTF-8, UTF-16 with a byte order mark, or else ISO 8859-1, which is Java's default.
+// Decode decodes UTF-8, or UTF-16 with a byte order mark. It replaces any other byte with U+FFFD,
+// so that such a byte in a comment does no harm. Pass the text that matters to [Check].
 func Decode(data []byte) (string, error) {
-	data, err := io.ReadAll(NewReader(bytes.NewReader(data)))
-	switch {
-	case err != nil:
-		return "", err
-	case bytes.IndexByte(data, 0) >= 0:
-		return "", errors.New("the file is not text; save it as UTF-8")
-	case utf8.Valid(data):
-		return string(data), nil
+	text, _, err := transform.Bytes(unicode.BOMOverride(unicode.UTF8.NewDecoder()), data)
+	return string(text), err
+}
+
+// Check returns an error if a part of Decode's result was in another encoding.
+func Check(text string) error {
+	if strings.ContainsAny(text, "\ufffd\x00") {
+		return errors.New("the text is not UTF-8; save the file as UTF-8")
 	}
-	var text strings.Builder
-	for _, b := range data {
-		text.WriteRune(rune(b))
-	}
-	return text.String(), nil
+	return nil
 }
 
 // ReadText is Read followed by Decode.

@@ -9,13 +9,20 @@ import (
 )
 
 func TestDecode(t *testing.T) {
-	for _, data := range []string{"zü", "\xef\xbb\xbfzü", "z\xfc", "\xff\xfez\x00\xfc\x00", "\xfe\xff\x00z\x00\xfc"} {
+	for _, data := range []string{"zü", "\xef\xbb\xbfzü", "\xff\xfez\x00\xfc\x00", "\xfe\xff\x00z\x00\xfc"} {
 		text, err := Decode([]byte(data))
 		require.NoError(t, err)
 		require.Equal(t, "zü", text, "%q", data)
+		require.NoError(t, Check(text))
 	}
-	_, err := Decode([]byte("z\x00\xfc\x00"))
-	require.ErrorContains(t, err, "save it as UTF-8")
+}
+
+func TestCheckRejectsOtherEncodings(t *testing.T) {
+	for _, data := range []string{"z\xfc", "\xef\xbb\xbfz\xfc", "z\x00u\x00"} {
+		text, err := Decode([]byte(data))
+		require.NoError(t, err)
+		require.ErrorContains(t, Check(text), "save the file as UTF-8", "%q", data)
+	}
 }
 
 func TestReadLimit(t *testing.T) {

@@ -32,7 +32,7 @@ func decode(r *http.Request, into any) error {
 
 func readBody(r *http.Request) ([]byte, error) {
 	body := bytes.NewBuffer(make([]byte, 0, min(r.ContentLength, guard.MaxBody)+bytes.MinRead))
-	_, err := body.ReadFrom(r.Body)
+	_, err := body.ReadFrom(textfile.NewReader(r.Body))
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return nil, errBodyTooLarge
 	}
@@ -41,7 +41,7 @@ func readBody(r *http.Request) ([]byte, error) {
 
 // unmarshal is decode for a body that has been read.
 func unmarshal(body []byte, into any) error {
-	if body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte(textfile.BOM))); len(body) == 0 {
+	if body = bytes.TrimSpace(body); len(body) == 0 {
 		return nil
 	}
 	if bytes.IndexByte(body, 0) >= 0 {

@@ -10,7 +10,6 @@ import (
 	"io"
 
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
-	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // lineReader makes a record of each line that is not empty. As in Kafka's console producer, a line
@@ -59,10 +58,11 @@ func (l *lineReader) next() (jsonl.Record, error) {
 	for l.lines.Scan() && l.lines.Err() == nil { // after a failed read, the line may be incomplete
 		line := bytes.Clone(l.lines.Bytes())
 		if l.number == 1 && len(line) > 0 {
-			if textfile.IsUTF16(line) {
+			// textfile.NewReader waits for three bytes, so it would hold back a short line from a terminal.
+			if bytes.HasPrefix(line, []byte("\xff\xfe")) || bytes.HasPrefix(line, []byte("\xfe\xff")) {
 				return jsonl.Record{}, errors.New("line 1: the input is UTF-16; convert it to UTF-8, or use -json")
 			}
-			if line = bytes.TrimPrefix(line, []byte(textfile.BOM)); needsJSON(line) {
+			if line = bytes.TrimPrefix(line, []byte("\ufeff")); needsJSON(line) {
 				l.warn("line 1 looks like input for -json, but without that flag each line is stored whole as a value")
 			}
 		}

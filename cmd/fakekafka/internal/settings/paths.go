@@ -92,6 +92,9 @@ func (e entry) secret() (string, error) {
 		return strings.TrimSpace(e.value), nil
 	}
 	text, err := e.readText()
+	if err == nil {
+		err = textfile.Check(text)
+	}
 	if err != nil {
 		name := regexp.QuoteMeta(strings.TrimPrefix(e.value, secretsDir+"/"))
 		if path.IsAbs(name) {

@@ -18,7 +18,7 @@ func TestFileEncodings(t *testing.T) {
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(clean)
 	require.NoError(t, err)
 	for _, content := range []string{
-		clean, "\ufeff" + clean, utf16, strings.TrimSpace(clean), strings.ReplaceAll(clean, "ü", "\xfc"),
+		clean, "\ufeff" + clean, utf16, strings.TrimSpace(clean), strings.ReplaceAll(clean, "comment", "Z\xfcrich"),
 		strings.ReplaceAll(clean, "\n", " \t\r\n "), strings.ReplaceAll(clean, "\n", "\r"), strings.ReplaceAll(clean, "=", " : "),
 	} {
 		path := filepath.Join(t.TempDir(), "server.properties")
@@ -27,6 +27,16 @@ func TestFileEncodings(t *testing.T) {
 		require.NoError(t, s.AddFile(path))
 		values := resolve(t, s, given{}).values
 		require.Equal(t, map[string]string{"broker.rack": "zürich-${HOME}", "log.cleanup.policy": "compact,delete"}, values, "%q", content)
+	}
+}
+
+func TestOtherEncodingsAreRejected(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "settings.txt")
+	for content, line := range map[string]string{"# Z\xfcrich\nbroker.rack=z\xfcrich": "Line 2", "a\x00=\x001\x00": "Line 1"} {
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+		require.ErrorContains(t, Set{}.AddFile(path), line+": the text is not UTF-8; save the file as UTF-8")
+		_, err := entry{value: path, indirect: true}.secret()
+		require.ErrorContains(t, err, "save the file as UTF-8")
 	}
 }
 
