@@ -18,6 +18,13 @@
 //     offset. All replicas share one Log, so the high watermark equals the log end offset unless
 //     the caller holds it back.
 //
+// # LZ4
+//
+// The package reads LZ4 frames itself, and uses the library only for their blocks. Kafka accepts a
+// frame with a wrong content checksum or size, or with bytes after it, so a stored batch can have
+// those. lz4.Reader rejects all three. It also copies each block, and takes three times as long for
+// a batch of 1 KiB.
+//
 // # KIPs
 //
 // The package implements the log's part of these proposals:
