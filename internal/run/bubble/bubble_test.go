@@ -179,6 +179,15 @@ func fake(t *testing.T, id int, state string, calls ...string) goroutine {
 	return g
 }
 
+func TestRuntimeMarksKeepAGoroutineWaiting(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[string]wait{
+		"chan receive (leaked)": outside, "select (leaked) (scan)": outside, "chan send (durable) (leaked)": durable, "runnable (scan)": busy,
+	} {
+		require.Equal(t, want, fake(t, 1, state).wait(), state)
+	}
+}
+
 func TestBusySocketFreezesOnlyAKafkaClient(t *testing.T) {
 	t.Parallel()
 	const clock, test, reader = 1, 2, 3

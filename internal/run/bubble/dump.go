@@ -33,6 +33,9 @@ type goroutine struct {
 
 var header = regexp.MustCompile(`^goroutine (\d+) [^\[]*\[([^,\]]+)(?:.*?, synctest bubble (\d+))?`)
 
+// The garbage collector and the goroutineleak profile add these marks to an unchanged state.
+var withoutRuntimeMarks = strings.NewReplacer(" (scan)", "", " (leaked)", "")
+
 func parseGoroutine(text string) (g goroutine, ok bool) {
 	first, stack, _ := strings.Cut(text, "\n")
 	m := header.FindStringSubmatch(first)
@@ -41,7 +44,7 @@ func parseGoroutine(text string) (g goroutine, ok bool) {
 	}
 	id, _ := strconv.ParseUint(m[1], 10, 64)
 	bubble, _ := strconv.ParseUint(m[3], 10, 64)
-	return goroutine{id, strings.Replace(m[2], " (scan)", "", 1), ID(bubble), stack}, true
+	return goroutine{id, withoutRuntimeMarks.Replace(m[2]), ID(bubble), stack}, true
 }
 
 // dump returns all other goroutines in order of ID, or nil if there are too many. It stops the world.

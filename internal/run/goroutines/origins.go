@@ -58,7 +58,7 @@ func (o Origin) Describe() string {
 	if o.site != "" {
 		return fmt.Sprintf("the function at %s, started through %s", o.site, shortName(o.entry))
 	}
-	// A profile lacks the go statements, and a dump has the labels only with the GODEBUG tracebacklabels.
+	// A profile lacks the go statements, so they come from a dump of all goroutines.
 	sites := map[string]int{}
 	for _, text := range Dump() {
 		stack, creator, _ := strings.Cut(text, "\ncreated by ")
