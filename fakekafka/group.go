@@ -260,7 +260,7 @@ func (g *Group) Rebalance() error {
 			return groups.Effects{}, fmt.Errorf("there is no such group; %s",
 				g.k.diagnose().ExistingGroups())
 		}
-		return s.Rebalance(now, g.id, "requested by the test")
+		return s.Rebalance(now, g.id, g.k.pick("requested by the test", "on request"))
 	})
 	return g.k.reportError(g.k.pick("Rebalance of group ", "cannot rebalance group ")+g.id, err)
 }

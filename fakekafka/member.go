@@ -53,7 +53,7 @@ func (m *MemberHandle) Evict() error {
 	m.g.k.helper.Helper()
 	ids, err := m.ids()
 	if err == nil {
-		_, err = m.g.k.embedded().Controls.Evict(m.g.id, "by the test", ids...)
+		_, err = m.g.k.embedded().Controls.Evict(m.g.id, m.g.k.audience().Requested(), ids...)
 	}
 	return m.g.k.reportError(m.g.k.pick("Evict of member ", "cannot evict member ")+m.name, err)
 }

@@ -145,6 +145,7 @@ func testMembers(t *testing.T, b *broker) {
 	b.awaitStable("g", 2)
 	require.NotContains(t, b.get("groups/g", "members.#.id"), evicted)
 	require.Contains(t, b.send(200, "GET", "chart.html", ""), "a evicted")
+	require.Regexp(t, "evicted.* on request", b.send(200, "GET", "timeline.txt", ""))
 	require.Contains(t, b.send(409, "POST", "groups/g/offsets", `{"to":"earliest"}`), "stop the consumers")
 }
 

@@ -31,11 +31,11 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		}) {
 			return eventloop.ErrClosed
 		}
-		shutdown.Finish("the broker was stopped by the test")
+		shutdown.Finish("the broker was stopped " + c.Audience.Requested())
 		return nil
 	}
 	c.Loop.Do(func() { c.Groups.BrokerStops(id) })
-	n.Stop("the broker was killed by the test")
+	n.Stop("the broker was killed " + c.Audience.Requested())
 	n.Killed.Store(true)
 	if !c.Loop.Do(handOver) {
 		return eventloop.ErrClosed

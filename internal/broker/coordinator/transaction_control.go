@@ -53,7 +53,7 @@ func (tc *Transactions) onShard(id string, do func(now time.Time, sh *txnShard) 
 }
 
 func (tc *Transactions) abort(now time.Time, sh *txnShard, id string) error {
-	effects, err := sh.Abort(now, id, "aborted by the test")
+	effects, err := sh.Abort(now, id, "aborted "+tc.Audience.Requested())
 	tc.applyUnasked(now, sh, effects)
 	return err
 }

@@ -303,7 +303,7 @@ func (f *fetchOp) open(o *openSession) int32 {
 	f.latest = o
 	f.sessions.record(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
 	if evictedByTest {
-		f.sessions.removed(opened, whyEvictedByTest)
+		f.sessions.removed(opened, f.h.whyEvicted())
 	}
 	return opened.ID()
 }

@@ -13,7 +13,7 @@ import (
 
 // This file lets a test inspect and evict the fetch sessions of all brokers.
 
-const whyEvictedByTest = "evicted by the test"
+func (h *Handler) whyEvicted() string { return "evicted " + h.Audience.Requested() }
 
 // FetchSession is a session and the broker that has it. Its ID is fetchsession.NoSession while the
 // fetch that opens it has no response.

@@ -120,5 +120,5 @@ func (h *Handler) evictNowOrOnOpen(s sessionUse) bool {
 	if opened == nil {
 		return !marked
 	}
-	return h.cache(s.Broker).evict(opened.ID(), whyEvictedByTest)
+	return h.cache(s.Broker).evict(opened.ID(), h.whyEvicted())
 }

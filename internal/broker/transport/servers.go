@@ -178,7 +178,7 @@ func (ns *Servers) DropConnections(client, scope string) int {
 			if cn.IsOpen() && !cn.Abandoned() {
 				n++
 			}
-			cn.Close("closed by the test (DropConnections)")
+			cn.Close("closed " + ns.Audience.Requested() + " (DropConnections)")
 		}
 	}
 	return n

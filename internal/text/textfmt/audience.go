@@ -10,6 +10,10 @@ const (
 	ForAnyLanguage                 // users of the command, its HTTP API and the Python package
 )
 
+// Requested ends the reason for an event that a control has caused. Under the command, that control
+// may come from the web page, without any test.
+func (a Audience) Requested() string { return a.Pick("by the test", "on request") }
+
 // Pick returns the text for the audience. anyLanguage may name only flags, and the fields that the
 // HTTP API and the Python package share. Pick a format before users' names are filled in.
 func (a Audience) Pick(inGo, anyLanguage string) string {
