@@ -89,6 +89,20 @@ func TestRecordsAgreeWithTheLibrary(t *testing.T) {
 	}
 }
 
+// The bytes of a key choose its partition. proto.Marshal would write these fields as 4, 1, 3, 2.
+func TestFieldsAreEncodedInNumberOrder(t *testing.T) {
+	s := mustParse(t, `syntax = "proto2";
+		message M { optional int32 c = 3; oneof o { int32 b = 2; } optional int32 a = 1; extensions 4; }
+		extend M { optional int32 d = 4; }`)
+	want := []byte{0}
+	for number := protowire.Number(1); number <= 4; number++ {
+		want = protowire.AppendVarint(protowire.AppendTag(want, number, protowire.VarintType), 7)
+	}
+	got, err := s.Encode([]byte(`{"[d]":7,"c":7,"b":7,"a":7}`), "", format.NoLimit)
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+}
+
 func TestMessageIndexes(t *testing.T) {
 	s := mustParse(t, proto3+`message A { map<int32, int32> m = 1; message N { int32 in_a = 1; } }
 		message B { message N { int32 in_b = 1; } message C {} }`)
@@ -151,7 +165,10 @@ func TestDecodeUnusualPayloads(t *testing.T) {
 		_, err := s.Decode(fromHex(t, payload))
 		require.ErrorContains(t, err, want)
 	}
-	_, err := mustParse(t, sample(t, "legacy.proto")).Decode([]byte{0})
+	// The entry repeats its key with the wrong type, for which proto.Unmarshal panics.
+	_, err := s.Decode(fromHex(t, "0202 1207 0801 0d00000000"))
+	require.ErrorContains(t, err, "L.m: a map entry")
+	_, err = mustParse(t, sample(t, "legacy.proto")).Decode([]byte{0})
 	require.EqualError(t, err, "Legacy.id: the required field is missing")
 }
 
