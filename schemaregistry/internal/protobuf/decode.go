@@ -344,6 +344,8 @@ func appendNumber(out []byte, kind protoreflect.Kind, n uint64) []byte {
 	return strconv.AppendUint(out, n, 10)
 }
 
+// appendFloat differs from jsontext.AppendFloat for the float 1e-6, which that writes as 0.000001.
+// Stored records must keep their decoded form.
 func appendFloat(out []byte, x float64, bits int) []byte {
 	switch size := math.Abs(x); {
 	case math.IsNaN(x):

@@ -10,14 +10,16 @@
 // unknown type, is written like any other message.
 //
 // protojson parses numbers, and reads and writes timestamps, durations and field masks. The rest of
-// the conversion is in this package, because the libraries would change its results:
+// the conversion is in this package, because the libraries would change its results or its cost:
 //
-//   - protojson quotes 64-bit integers, drops unknown fields and rejects a well-known type without a
-//     standard form. Its errors give a position instead of the path of a field.
-//   - proto.Unmarshal turns a map value of the wrong type into zero. With dynamicpb, it searches the
-//     compiler's descriptors linearly for each field of a record.
-//   - proto.Marshal writes the members of a oneof last. Java writes fields in the order of their
-//     numbers, and the bytes of a key choose its partition.
+//   - dynamicpb holds a whole record in memory. A long list of numbers takes over 60 times the size
+//     of its JSON, and protojson cannot stop reading at the topic's size limit.
+//   - protojson quotes 64-bit integers, drops unknown fields, even in a Struct, and rejects a
+//     well-known type without a standard form. Its errors give a position, not the path of a field.
+//   - proto.Unmarshal with dynamicpb turns a map value of the wrong type into zero, and panics if a
+//     map entry repeats its key with the wrong type.
+//   - proto.Marshal writes extensions first and the members of a oneof last. Java writes fields in
+//     the order of their numbers, and the bytes of a key choose its partition.
 //   - Neither protobuf nor protocompile prints .proto text.
 package protobuf
 
