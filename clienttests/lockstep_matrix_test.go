@@ -40,7 +40,7 @@ type matrixRun struct {
 	stopTraffic func()
 	steps       int // the stops and starts of instances since the first admission
 
-	// This is set where the client varies, for a cause that docs/rebalances.md names.
+	// This is set where the client varies, for a cause that docs/reference/groups.md names.
 	leaderRejoin bool // a closing leader may add a rebalance, with its moves and interruptions
 }
 

@@ -80,7 +80,7 @@ func clientIs(name string) func(deployment) bool {
 func (e exclusion) applies(d deployment) bool { return exclusions[e](d) }
 
 func TestExclusionsOfRandomScriptsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/rebalances.md")
+	page, err := os.ReadFile("../docs/reference/groups.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "### What can still vary")
 	section, _, _ = strings.Cut(section, "\n#")

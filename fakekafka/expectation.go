@@ -37,7 +37,8 @@ func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLea
 //
 // Records that have been deleted or compacted away count too. It waits for an open transaction that
 // has a copy, as RequireNoMore does. It fails with "cannot check" if a duplicate may be hidden from
-// it, as when an expected record cannot match as it is written. docs/records.md lists the cases.
+// it, as when an expected record cannot match as it is written. docs/reference/edge-cases.md lists
+// the cases.
 //
 // An assertion that passes marks the records that it has found, so a later assertion cannot match
 // them. To combine AtMostOnce with [AtLeastOnce], assert AtLeastOnce first.

@@ -90,7 +90,7 @@ func busyOrUnread(c *progress.Checker) []string {
 // AwaitIdle waits until the cluster is idle:
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
-//   - No response is on its way under [Broker.Latency] or [Broker.Bandwidth], except those that an idle
+//   - No response is on its way under [BrokerHandle.Latency] or [BrokerHandle.Bandwidth], except those that an idle
 //     client keeps asking for: a heartbeat's, an empty fetch's, and that of a commit or a metadata request
 //     that succeeds and repeats the previous one.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.

@@ -30,7 +30,7 @@ import (
 //
 // Lockstep lasts until the test ends, a failed wait or assertion on a group stops the test, or
 // [Cluster.ReleaseAll] is called. It is an error for a share or streams group, and in a search of
-// package explore. docs/rebalances.md describes what each client sees while it waits.
+// package explore. docs/reference/groups.md describes what each client sees while it waits.
 func (g *Group) Lockstep() error {
 	g.k.helper.Helper()
 	controls := g.k.embedded().Controls
