@@ -15,7 +15,7 @@ import (
 // The cluster has the release's API versions, feature levels, config names and defaults. For
 // example, "3.9" rejects the consumer group protocol (KIP-848) unless the broker config
 // group.coordinator.rebalance.protocols includes "consumer". Features and configs were recorded
-// from 3.6, 3.9, 4.0, 4.1, 4.3 and 4.4. Another release uses the configs of the next of these.
+// from 3.6, 3.9 and 4.0 to 4.4. Another release uses the configs of the next of these.
 //
 // Releases before 4.0 also serve the old request versions that 4.0 removed (KIP-896), except those
 // for message formats v0 and v1. Releases before 3.3 auto-create topics as in ZooKeeper mode, and so

@@ -53,6 +53,8 @@ func TestCheckFollowsRelease(t *testing.T) {
 		{"3.9", "num.partition", "1", false, "did you mean num.partitions?"},
 		{"4.0", "group.share.enable", "true", true, ""},
 		{"4.1", "group.share.enable", "true", false, ""},
+		{"4.2", "group.share.enable", "true", true, ""},
+		{"4.3", "group.share.enable", "true", false, "has no broker config"},
 		{"4.3", "unstable.api.versions.enable", "true", true, ""},
 	} {
 		noEffect, err := catalogOf(t, c.version).Check(c.name, c.value)

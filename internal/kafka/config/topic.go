@@ -121,7 +121,8 @@ func isExplicit(name string, configs map[string]string, broker *Values) bool {
 	})
 }
 
-// maxDecompressed limits each record of a compressed batch. Kafka 4.4 added it for topics and brokers.
+// maxDecompressed limits each record of a compressed batch. Kafka 4.2.2 and 4.4 have it for
+// topics and brokers.
 const maxDecompressed = "max.decompressed.message.bytes"
 
 // timestampDifference limits timestamps in both directions. Kafka 4.0 removed it.

@@ -24,7 +24,7 @@ const (
 
 // metadataVersions are the levels of metadata.version of the releases that were not recorded.
 // Releases before 3.3 report no features.
-var metadataVersions = map[string]int16{"3.3": 7, "3.4": 8, "3.5": 11, "3.7": 19, "3.8": 20, "4.2": 29}
+var metadataVersions = map[string]int16{"3.3": 7, "3.4": 8, "3.5": 11, "3.7": 19, "3.8": 20}
 
 // loadProfile reads the profile of the oldest recorded release that is not older than r. The
 // default release counts as recorded, but needs no profile.

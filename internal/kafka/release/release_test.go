@@ -94,7 +94,7 @@ func TestJarsMatchRecordedBrokers(t *testing.T) {
 }
 
 func TestUnrecordedReleaseUsesNextProfile(t *testing.T) {
-	for name, recorded := range map[string]string{"2.8": "3.6", "3.5": "3.6", "3.7": "3.9", "3.8": "3.9", "4.2": "4.3"} {
+	for name, recorded := range map[string]string{"2.8": "3.6", "3.5": "3.6", "3.7": "3.9", "3.8": "3.9"} {
 		require.Equal(t, find(t, recorded).profile, find(t, name).profile, name)
 	}
 	require.Equal(t, "[{metadata.version 1 19 19}]", fmt.Sprint(find(t, "3.7").Features()))
