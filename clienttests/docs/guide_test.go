@@ -160,8 +160,6 @@ func readGuide(t *testing.T) guide {
 		for _, b := range parseBlocks(page, readText(t, "../../docs", page)) {
 			switch {
 			case b.language != "go":
-			case strings.HasPrefix(b.code, "package shapes\n"): // it needs PostgreSQL, so it runs in shapes
-				g.excerpts = append(g.excerpts, b)
 			case testFunction.MatchString(b.code):
 				require.Len(t, testFunction.FindAllString(b.code, -1), 1, "tests in %s", b)
 				g.tests = append(g.tests, b)

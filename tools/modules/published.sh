@@ -156,11 +156,6 @@ check_test_module_route() {
   [[ $(go list ./...) != *kafkatest* ]] || die "./... includes the test module"
   run "$(sed -n 's/^ *- run: //p' "$docs/ci.md")"
   grep -q "^ok.*$project/kafkatest" "$tmp/log" || die "the workflow of docs/ci.md skips the test module"
-  (
-    cd kafkatest || exit
-    require_like examples github.com/jackc/pgx/v5
-    follow_page "$docs/more-services.md" 'A database' 'An HTTP sink'
-  )
   check_users_unaffected
 }
 
