@@ -30,7 +30,7 @@ func NewReader(r io.Reader) io.Reader {
 // Decode decodes UTF-8, or UTF-16 with a byte order mark. It replaces any other byte with U+FFFD,
 // so that such a byte in a comment does no harm. Pass the text that matters to [Check].
 func Decode(data []byte) (string, error) {
-	text, _, err := transform.Bytes(unicode.BOMOverride(unicode.UTF8.NewDecoder()), data)
+	text, _, err := transform.Bytes(transform.Chain(unicode.BOMOverride(transform.Nop), unicode.UTF8.NewDecoder()), data)
 	return string(text), err
 }
 

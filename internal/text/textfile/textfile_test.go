@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 )
@@ -21,6 +22,7 @@ func TestCheckRejectsOtherEncodings(t *testing.T) {
 	for _, data := range []string{"z\xfc", "\xef\xbb\xbfz\xfc", "z\x00u\x00"} {
 		text, err := Decode([]byte(data))
 		require.NoError(t, err)
+		require.True(t, utf8.ValidString(text), "%q", data)
 		require.ErrorContains(t, Check(text), "save the file as UTF-8", "%q", data)
 	}
 }
