@@ -22,11 +22,16 @@ const (
 	maxPathBytes = 1000 // of a key and its parents
 )
 
-// size is an amount of expanded input.
-type size struct{ values, bytes int }
+// size is an amount of expanded input. hooks is the number of pre_start hooks in it.
+type size struct{ values, bytes, hooks int }
 
-func (s size) plus(t size) size  { return size{s.values + t.values, s.bytes + t.bytes} }
-func (s size) minus(t size) size { return size{s.values - t.values, s.bytes - t.bytes} }
+func (s size) plus(t size) size {
+	return size{s.values + t.values, s.bytes + t.bytes, s.hooks + t.hooks}
+}
+
+func (s size) minus(t size) size {
+	return size{s.values - t.values, s.bytes - t.bytes, s.hooks - t.hooks}
+}
 
 // budget adds up the input that has to be processed. A part counts each time it is used.
 type budget struct{ spent size }

@@ -112,7 +112,7 @@ func (l *loaded) readFiles(paths []string) error {
 		l.details.ConfigFiles = append(l.details.ConfigFiles, file)
 	}
 	l.advice = m.advice
-	return nil
+	return m.hooks(main)
 }
 
 // merge runs the loader. It tolerates what only matters to Docker, such as an empty image or a

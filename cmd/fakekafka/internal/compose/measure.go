@@ -100,6 +100,9 @@ func (m *measurer) value(d *document, n *yaml.Node, path string, depth int) (err
 		return fmt.Errorf("line %d: %w", line, err)
 	}
 	if n.Kind == yaml.MappingNode {
+		if strings.HasSuffix(path, ".pre_start") {
+			m.spent.hooks++
+		}
 		err = m.mapping(d, n, path, depth)
 		m.sizes[n] = m.spent.minus(before)
 		return err
@@ -137,7 +140,7 @@ var portRange = regexp.MustCompile(`(\d+)-(\d+)(?:/\w*)?$`)
 
 func (m *measurer) text(text, path string, env types.Mapping) error {
 	// A name alone under "environment" stands for the variable's value.
-	m.spent = m.spent.plus(size{1, len(env[text])})
+	m.spent = m.spent.plus(size{values: 1, bytes: len(env[text])})
 	if err := m.spendOnTemplate(text, env.Resolve); err != nil {
 		return err
 	}

@@ -71,13 +71,23 @@ func (m *measurer) merge(s *scope, path string, documents []*document) error {
 				return fmt.Errorf("%s: service %s: %w", path, e.key, err)
 			}
 			s.size, s.services[e.key] = s.size.plus(inherited), s.services[e.key].plus(inherited).plus(m.sizes[e.value])
-			for range items(child(e.value, "pre_start")) { // the loader copies the service into each
-				again = again.plus(s.services[e.key])
-			}
 		}
 		again.values += min(d.resets, maxValues/cheapSteps) * (s.size.values / cheapSteps)
 		if err := m.spend(again); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	return nil
+}
+
+// hooks measures the copy of a service that the loader makes for each of its pre_start hooks. It
+// must follow the last merge, because hooks and attributes can come from different files.
+func (m *measurer) hooks(main *scope) error {
+	for _, name := range slices.Sorted(maps.Keys(main.services)) {
+		for range main.services[name].hooks {
+			if err := m.spend(main.services[name]); err != nil {
+				return fmt.Errorf("%s: with a copy for each pre_start hook, %w", name, err)
+			}
 		}
 	}
 	return nil
