@@ -104,6 +104,8 @@ func TestLimits(t *testing.T) {
 		"repeated extends":          {values, services("a: "+large) + repeat(100, "  s%[1]d: {extends: a}\n"), nil},
 		"extends of an include":     {values, "include: [a.yaml]\nservices:\n" + repeat(100, "  s%[1]d: {extends: a}\n"), []string{"a.yaml", services("a: " + large)}},
 		"extends of a file":         {values, "services:\n" + repeat(100, "  s%[1]d: {extends: {file: a.yaml, service: a}}\n"), []string{"a.yaml", services("a: " + large)}},
+		"extends of a job":          {values, broker + "jobs:\n  a: " + large + "\n" + repeat(100, "  j%[1]d: {extends: a}\n"), nil},
+		"large base file of a job":  {"a.yaml is larger than 1 MiB", broker + "jobs: {j: {extends: {file: a.yaml, service: a}}}", []string{"a.yaml", strings.Repeat(long, 11)}},
 		"deep extends":              {deep, services("k: {extends: {file: 0.yaml, service: a}}"), numberedFiles(60, services("a: {extends: {file: NEXT, service: a}}"))},
 		"circular extends":          {"extends is circular", services("a: {extends: b}", "b: {extends: a}"), nil},
 	} {

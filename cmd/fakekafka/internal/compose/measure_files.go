@@ -32,7 +32,7 @@ type scope struct {
 	includers []string
 
 	size     size                   // of what has been merged so far
-	services map[string]size        // likewise
+	services map[string]size        // likewise, by the keys of definitions
 	bases    map[string][]*document // the files of extends, by path
 }
 
@@ -57,18 +57,19 @@ func (m *measurer) merge(s *scope, path string, documents []*document) error {
 			}
 		}
 		s.size = s.size.plus(d.size)
-		services := entries(servicesOf(d.top))
-		for _, e := range services {
-			m.services[e.key] = true
+		for _, name := range keys(servicesOf(d.top)) {
+			m.services[name] = true
 		}
 		if len(m.services) > maxServices {
 			return fmt.Errorf("%s: %w", path, tooManyServices(len(m.services)))
 		}
+		services := definitions(servicesOf(d.top), child(d.top, "jobs"))
 		own := baseFile{dir: s.dir, services: byKey(services), included: included}
 		for _, e := range services {
-			inherited, err := m.extends(s, own, e.value, 0)
+			kind, _, _ := strings.Cut(e.key, " ")
+			inherited, err := m.extends(s, own, kind, e.value, 0)
 			if err != nil {
-				return fmt.Errorf("%s: service %s: %w", path, e.key, err)
+				return fmt.Errorf("%s: %s: %w", path, e.key, err)
 			}
 			s.size, s.services[e.key] = s.size.plus(inherited), s.services[e.key].plus(inherited).plus(m.sizes[e.value])
 		}
@@ -168,8 +169,8 @@ type baseFile struct {
 	included map[string]size
 }
 
-// extends measures what a service inherits, and returns its size.
-func (m *measurer) extends(s *scope, from baseFile, service *yaml.Node, depth int) (size, error) {
+// extends measures what a service or a job inherits, and returns its size.
+func (m *measurer) extends(s *scope, from baseFile, kind string, service *yaml.Node, depth int) (size, error) {
 	n := child(service, "extends")
 	if n == nil {
 		return size{}, nil
@@ -190,12 +191,13 @@ func (m *measurer) extends(s *scope, from baseFile, service *yaml.Node, depth in
 	}
 	var total size
 	for _, source := range sources {
-		base := source.services[names[0]]
-		own := m.sizes[base].plus(source.included[names[0]])
+		key := kind + " " + names[0]
+		base := source.services[key]
+		own := m.sizes[base].plus(source.included[key])
 		if err := m.spend(own); err != nil {
 			return size{}, err
 		}
-		inherited, err := m.extends(s, source, base, depth+1)
+		inherited, err := m.extends(s, source, kind, base, depth+1)
 		if err != nil {
 			return size{}, err
 		}
@@ -223,7 +225,8 @@ func (m *measurer) baseFiles(s *scope, path string) (all []baseFile, err error) 
 		if err := m.spend(size{values: 1 + d.size.values/cheapSteps}); err != nil {
 			return nil, err
 		}
-		all = append(all, baseFile{dir: filepath.Dir(path), services: byKey(entries(child(d.top, "services")))})
+		services := definitions(child(d.top, "services"), child(d.top, "jobs"))
+		all = append(all, baseFile{dir: filepath.Dir(path), services: byKey(services)})
 	}
 	return all, nil
 }
@@ -259,6 +262,17 @@ func under(dir, path string) string {
 		return path
 	}
 	return filepath.Join(dir, path)
+}
+
+// definitions returns all that can use extends, with keys such as "service kafka" and "job report".
+func definitions(services, jobs *yaml.Node) (all []entry) {
+	for _, e := range entries(services) {
+		all = append(all, entry{"service " + e.key, e.value})
+	}
+	for _, e := range entries(jobs) {
+		all = append(all, entry{"job " + e.key, e.value})
+	}
+	return all
 }
 
 func byKey(all []entry) map[string]*yaml.Node {
