@@ -1,5 +1,15 @@
 // Package compose reads a Compose file and describes the clusters that its Kafka services would
 // serve to the host. It starts nothing.
+//
+// The package measures a project before compose-go loads it, because compose-go's own limits do not
+// bound the work. MaxNodeVisits counts the nodes of one document as they are written, so it misses
+// what variables, port ranges, extends, pre_start hooks and further documents multiply. The check
+// for include cycles skips an include's override files. compose-go also reads the files of include
+// and extends without a size limit, and has no callback for an include's env files. With its limits
+// alone, a file of a few hundred bytes can exhaust the memory or never finish loading.
+//
+// The package also searches invalid YAML for the tab or no-break space at fault. The parser names
+// neither, and fails only in the line after a no-break space.
 package compose
 
 import (
