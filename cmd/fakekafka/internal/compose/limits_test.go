@@ -190,6 +190,8 @@ func TestEncodingsOfEnvFiles(t *testing.T) {
 	require.Equal(t, "k#1=7", layout(plan))
 	_, _, err = load(t, Options{}, "include: [{path: a.yaml, env_file: a.env}]", "a.yaml", included, "a.env", "ID=5\rPORT=7\r")
 	require.ErrorContains(t, err, "lines that end in LF or CRLF")
+	_, _, err = load(t, Options{}, "include: [a.yaml]", "a.yaml", included, ".env", inUTF16("PORT=7\n"))
+	require.ErrorContains(t, err, ".env belongs to an included file, so it must be UTF-8")
 }
 
 func TestPrecedenceOfEnvFiles(t *testing.T) {

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -14,8 +15,6 @@ import (
 	"github.com/compose-spec/compose-go/v2/paths"
 	"github.com/compose-spec/compose-go/v2/types"
 	"go.yaml.in/yaml/v4"
-
-	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // This file follows include and extends to the files that the loader will read.
@@ -148,9 +147,10 @@ func (m *measurer) includeVariables(s *scope, files []string) error {
 		if err != nil {
 			return err
 		}
-		// The parent's variables take precedence, so only new ones can be misread.
+		// The loader does not decode the file, and rejects the zero bytes of UTF-16. The parent's
+		// variables take precedence, so a lone CR can only make it misread new ones.
 		addsVariables := len(s.env.Clone().Merge(own)) > len(s.env)
-		if textfile.IsUTF16(data) || addsVariables && loneCR.Match(data) {
+		if bytes.Contains(data, []byte{0}) || addsVariables && loneCR.Match(data) {
 			return fmt.Errorf("%s belongs to an included file, so it must be UTF-8 with lines that end in LF or CRLF", path)
 		}
 		m.spent.values += len(s.env) / cheapSteps
