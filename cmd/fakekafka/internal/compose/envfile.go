@@ -8,6 +8,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/template"
@@ -95,6 +96,10 @@ func (v *variables) parseEnvFile(path string, data []byte, values types.Mapping,
 		return fmt.Errorf("%s: %w", path, b.err())
 	case err != nil:
 		return withoutValues(err)
+	case !utf8.Valid(data):
+		if err := checkVariables(text, values); err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
 	}
 	return nil
 }

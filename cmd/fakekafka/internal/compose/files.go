@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/compose-spec/compose-go/v2/cli"
 	"go.yaml.in/yaml/v4"
@@ -57,17 +58,17 @@ func firstFile(dir string, names []string) string {
 	return ""
 }
 
-// readComposeFile returns a file's content in UTF-8.
-func readComposeFile(path string) ([]byte, error) {
+// readComposeFile returns a file's content in UTF-8, and reports whether it was saved as that.
+func readComposeFile(path string) (_ []byte, wasUTF8 bool, _ error) {
 	data, err := textfile.Read(path, maxFileBytes>>20)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	text, err := textfile.Decode(data)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, false, fmt.Errorf("%s: %w", path, err)
 	}
-	return []byte(text), nil
+	return []byte(text), utf8.Valid(data), nil
 }
 
 // servicesOf returns the mapping of the services. In the version 1 layout, that is top itself.

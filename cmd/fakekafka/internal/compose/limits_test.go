@@ -172,11 +172,11 @@ func TestEncodingsOfEnvFiles(t *testing.T) {
 		return string(data)
 	}
 	for name, encode := range map[string]func(string) string{
-		"CR":      strings.NewReplacer("\n", "\r").Replace,
-		"CRLF":    strings.NewReplacer("\n", "\r\n").Replace,
-		"mixed":   func(text string) string { return strings.Replace(text, "\n", "\r", 2) },
-		"Latin-1": strings.NewReplacer("é", "\xe9").Replace,
-		"UTF-16":  inUTF16,
+		"CR":              strings.NewReplacer("\n", "\r").Replace,
+		"CRLF":            strings.NewReplacer("\n", "\r\n").Replace,
+		"mixed":           func(text string) string { return strings.Replace(text, "\n", "\r", 2) },
+		"Latin-1 comment": strings.NewReplacer("café", "caf\xe9").Replace,
+		"UTF-16":          inUTF16,
 	} {
 		plan, _, err := load(t, Options{}, encode("# café\n"+services(`k: {image: apache/kafka, ports: ["$PORT:9092"], env_file: a.env}`)),
 			".env", encode("# café\nID=5\n\nPORT=7\n"), "a.env", encode("# café\nKAFKA_BROKER_RACK='é'\nKAFKA_NODE_ID=$ID\n"))

@@ -83,13 +83,18 @@ func (l *loaded) readFiles(paths []string) error {
 	m := measurer{variables: l.variables, services: map[string]bool{}, sizes: map[*yaml.Node]size{}}
 	main := newScope(l.details.WorkingDir, l.details.WorkingDir, l.details.Environment.Clone(), nil)
 	for _, path := range paths {
-		content, err := readComposeFile(path)
+		content, wasUTF8, err := readComposeFile(path)
 		if err != nil {
 			return err
 		}
 		documents, err := m.parse(path, content, main.env)
 		if err != nil {
 			return err
+		}
+		for i := 0; !wasUTF8 && i < len(documents); i++ {
+			if err := checkScalars(documents[i].top); err != nil {
+				return fmt.Errorf("%s: %w", path, err)
+			}
 		}
 		file := types.ConfigFile{Filename: path, Content: content}
 		if len(documents) > 0 { // otherwise the loader reports the error
