@@ -39,3 +39,12 @@ func TestReplacementCharacterInUTF8IsKept(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "\ufffd\ufffd", plan.Clusters[0].Brokers[0].Rack)
 }
+
+// The loader reads an included file itself, without decoding it.
+func TestErrorNamesTheLineOfAByteThatIsNotText(t *testing.T) {
+	_, _, err := load(t, Options{}, "include: [a.yaml]", "a.yaml", services(oneBroker)+"# caf\xe9\n\n")
+	require.ErrorContains(t, err, "a.yaml: line 3:")
+	require.ErrorContains(t, err, "save the file as UTF-8 text")
+	_, _, err = load(t, Options{}, services(oneBroker)+"# \x01\n")
+	require.ErrorContains(t, err, "compose.yaml: line 3: control characters")
+}

@@ -2,6 +2,7 @@ package compose
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -43,6 +44,11 @@ func (m *measurer) parse(path string, content []byte, env types.Mapping) (all []
 	for decoder := yaml.NewDecoder(bytes.NewReader(content)); ; {
 		var root yaml.Node
 		err := decoder.Decode(&root)
+		// The parser's error for a byte that is not text has an offset instead of a line.
+		if e, ok := errors.AsType[*yaml.LoadError](err); ok && e.Stage == yaml.ReaderStage {
+			line := 1 + bytes.Count(content[:min(e.Mark.Index, len(content))], []byte("\n"))
+			return nil, fmt.Errorf("%s: line %d: %s; save the file as UTF-8 text", path, line, e.Message)
+		}
 		if isInvalid := err != nil && err != io.EOF; isInvalid && m.advice == "" {
 			m.advice = whitespaceAdvice(path, content)
 		}
