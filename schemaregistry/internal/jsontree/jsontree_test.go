@@ -2,12 +2,12 @@ package jsontree
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // FuzzParse compares parsing and printing with encoding/json, and a view with the tree.
@@ -15,15 +15,21 @@ func FuzzParse(f *testing.F) {
 	f.Add(` {"a": [1.50, -0, 1e9, true, null], "b": "\"\\\u00e9\n[", "a": {}} `)
 	f.Add(`{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0,"i":0,"j":0,"k":0,"l":0,"m":0,"n":0,"o":0,"p":0,"q":0,"r":0,"a":1,"r":1}`)
 	f.Add(`[1,]`)
+	f.Add(byteOrderMark + `{"\ud800": ["\ud800\u0041", "\ude00\ud83d", "\ud83d\ude00", ",:]} "] , "": {} }`)
+	f.Add(`{} {}`)
 	f.Add(`[[{"]": "` + strings.Repeat("}", minSpan) + `"}, [[], {"a": [1]}], 2], {"b": [` + strings.Repeat("[3], ", minSpan) + `4]}, 5]`)
 	f.Fuzz(func(t *testing.T, text string) {
 		v, err := Parse(text, 10)
+		if !errors.Is(err, ErrTooDeep) {
+			valid := utf8.ValidString(text) && json.Valid([]byte(strings.TrimPrefix(text, byteOrderMark)))
+			require.Equal(t, valid, err == nil)
+		}
 		if err != nil {
 			require.ErrorContains(t, err, "column")
 			return
 		}
 		decode := func(text string) (value any) {
-			d := json.NewDecoder(strings.NewReader(strings.TrimPrefix(text, textfile.BOM)))
+			d := json.NewDecoder(strings.NewReader(strings.TrimPrefix(text, byteOrderMark)))
 			d.UseNumber()
 			require.NoError(t, d.Decode(&value))
 			return value

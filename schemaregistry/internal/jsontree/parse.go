@@ -1,5 +1,10 @@
 // Package jsontree reads and writes JSON. Unlike a decoded map, a tree keeps the order of members,
 // the spelling of numbers and the position of each value. A view does the same without the tree.
+//
+// encoding/json validates the text and resolves its escapes, and this package only steps through
+// valid text. A jsontext.Decoder cannot skip a value without reading it, so it would read a record
+// again at each level of nesting and for each branch of an Avro union. An index of its tokens
+// avoids that, but needs about as much code, and up to three times the memory for a large record.
 package jsontree
 
 import (
@@ -10,9 +15,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/fakekafka/fakekafka/internal/text/textfile"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
+
+// byteOrderMark can start a stored schema or a record, which are not decoded as files are.
+const byteOrderMark = "\ufeff"
 
 // ErrTooDeep is the error for a schema or record beyond [format.MaxDepth].
 var ErrTooDeep = fmt.Errorf("the nesting exceeds the limit of %d levels", format.MaxDepth)
@@ -98,7 +105,7 @@ func brackets(text string, start int) iter.Seq2[int, bool] {
 
 // ErrorAt adds the line and column of a byte offset in text to err.
 func ErrorAt(text string, offset int, err error) error {
-	before := strings.TrimPrefix(text[:offset], textfile.BOM)
+	before := strings.TrimPrefix(text[:offset], byteOrderMark)
 	line := strings.Count(before, "\n") + 1
 	column := utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
 	return fmt.Errorf("line %d, column %d: %w", line, column, err)
@@ -111,7 +118,7 @@ type parser struct {
 }
 
 func newParser(text string, maxDepth int) (parser, error) {
-	start := len(text) - len(strings.TrimPrefix(text, textfile.BOM))
+	start := len(text) - len(strings.TrimPrefix(text, byteOrderMark))
 	return parser{text, start}, validate(text, start, maxDepth)
 }
 
