@@ -191,7 +191,7 @@ func (r *Reader) headers(raw []byte) (headers []Header, err error) {
 		return nil, nil
 	case !isArray && raw[0] != '{':
 		return nil, errHeaders
-	case isArray && skipPunctuation(raw[1:])[0] == '{':
+	case isArray && bytes.TrimLeft(raw[1:], whiteSpace)[0] == '{':
 		return r.headerObjects(raw)
 	}
 	count := countValues(raw)

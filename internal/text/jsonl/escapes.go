@@ -12,6 +12,8 @@ const unitEscapeSize = len(`\uXXXX`)
 
 // AppendUnescaped appends text to out with its JSON escapes resolved. It keeps invalid escapes.
 // No character is longer than its escape, so out may be text[:0].
+//
+// jsontext.AppendUnquote would replace the bytes of kcat's binary data that are not UTF-8.
 func AppendUnescaped(out, text []byte) []byte {
 	for {
 		i := bytes.IndexByte(text, '\\')

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"iter"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -31,15 +33,30 @@ func appendFields(fields []field, object []byte) []field {
 	return fields
 }
 
+// splitter is a decoder that reads directly from the bytes of its input.
+type splitter struct {
+	input   bytes.Buffer
+	decoder jsontext.Decoder
+}
+
+// splitters saves several allocations for each record and each header.
+var splitters = sync.Pool{New: func() any { return new(splitter) }}
+
 // values returns the elements of an array, or the names and values of an object in turn.
 func values(container []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		for rest := skipPunctuation(container[1:]); rest[0] != ']' && rest[0] != '}'; {
-			var value []byte
-			if value, rest = cutValue(rest); !yield(value) {
-				return
+		s := splitters.Get().(*splitter)
+		s.input = *bytes.NewBuffer(container)
+		d := &s.decoder
+		d.Reset(&s.input, lenient)
+		_, _ = d.ReadToken() // the container is valid
+		for kind := d.PeekKind(); kind != ']' && kind != '}'; kind = d.PeekKind() {
+			value, _ := d.ReadValue()
+			if end := int(d.InputOffset()); !yield(container[end-len(value) : end]) {
+				break
 			}
 		}
+		splitters.Put(s)
 	}
 }
 
@@ -75,25 +92,6 @@ func fieldName(quoted []byte) string {
 		return string(bytes.Runes(name))
 	}
 	return string(name)
-}
-
-// cutValue splits the rest of an object or array after its first value.
-func cutValue(text []byte) (value, rest []byte) {
-	f := framer{last: ':'}
-	n, _ := f.feed(text)
-	if f.inLiteral {
-		if end := bytes.IndexByte(text[:n], '}'); end >= 0 {
-			n = end
-		}
-	}
-	return text[:n], skipPunctuation(text[n:])
-}
-
-func skipPunctuation(text []byte) []byte {
-	for text[0] <= ' ' || text[0] == ',' || text[0] == ':' {
-		text = text[1:]
-	}
-	return text
 }
 
 // bytes returns a field's content, decoded from base64 if its name says so.

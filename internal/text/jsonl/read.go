@@ -13,15 +13,14 @@ import (
 type Options struct {
 	Format Format
 	// Setting shows users how to choose a format. It has one verb for the format's word, as in
-	// "-load-format %s", which is the default. Only with the default do errors advise other
-	// uses of the command.
+	// "-load-format %s", which is the default.
 	Setting string
 	// Warn receives each kind of warning once. The text starts with "line N". It may be nil.
 	Warn func(text string)
 }
 
-// Reader reads records one by one. It accepts JSON Lines, indented objects and arrays, with byte
-// order marks, in UTF-16, and with any line ending.
+// Reader reads records one by one. It accepts JSON Lines, indented objects and arrays, with a byte
+// order mark, in UTF-16, and with any line ending.
 type Reader struct {
 	options Options
 	scanner *scanner
@@ -33,11 +32,12 @@ type Reader struct {
 
 // NewReader returns a Reader that has not read anything yet.
 func NewReader(input io.Reader, o Options) *Reader {
-	return &Reader{options: o, scanner: newScanner(input, o.Setting == ""), shape: o.Format.Shape}
+	return &Reader{options: o, scanner: newScanner(input), shape: o.Format.Shape}
 }
 
-// Next returns the next record, which owns its memory, as soon as the input has its last byte. It
-// returns io.EOF at the end. Any other error starts with "line N", and later calls repeat it.
+// Next returns the next record, which owns its memory, as soon as the input has its last byte, or
+// the end of its line if it is a scalar. It returns io.EOF at the end. Any other error starts with
+// "line N", and later calls repeat it.
 func (r *Reader) Next() (Record, error) {
 	var value []byte
 	if r.err == nil {

@@ -52,13 +52,11 @@ func TestLayouts(t *testing.T) {
 	}{
 		"lines":          {a + "\n" + b, [2]int{1, 2}},
 		"CRs before LF":  {a + "\r\r\n" + b, [2]int{1, 2}},
-		"joined files":   {"\ufeff" + a + "\u00a0\n\f\n\ufeff" + b, [2]int{1, 3}},
 		"indented":       {indent(a) + "\n" + indent(b) + "\n", [2]int{1, 13}},
 		"indented, CRLF": {strings.ReplaceAll(indent(a)+"\n"+indent(b), "\n", "\r\n"), [2]int{1, 13}},
 		"indented, CR":   {strings.ReplaceAll(indent(a)+"\n"+indent(b), "\n", "\r"), [2]int{1, 13}},
 		"array":          {"[" + a + "," + b + "]", [2]int{1, 1}},
 		"indented array": {indent("[" + a + "," + b + "]"), [2]int{2, 14}},
-		"final comma":    {"[\n" + a + ",\n" + b + ",\n]", [2]int{2, 3}},
 		"several arrays": {"[" + a + "]\n[]\n[" + b + "]\n", [2]int{1, 3}},
 		"UTF-16BE array": {"\xfe\xff\x00" + strings.Join(strings.Split("["+a+",\n"+b+"]", ""), "\x00"), [2]int{1, 2}},
 	} {
@@ -110,6 +108,7 @@ func TestErrors(t *testing.T) {
 		{`[{"value":"a"},{"value":x}]`, "", "line 1, element 2: invalid character 'x'"},
 		{`[{"value":"a"},{"value":"b"},{}]`, "", `line 1, element 3: the field "value" is missing`},
 		{`{"value":"a","partition":1.5}`, "", "expected an integer"},
+		{"[" + good + ",\n]", "", `line 3: expected another element after ","`},
 		{"[,]", "", "line 1"},
 		{"]", "", "line 1"},
 		{"\xff", "", "line 1"},
