@@ -12,15 +12,6 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// BOM is the byte order mark in UTF-8.
-const BOM = "\ufeff"
-
-// IsUTF16 reports whether data starts with a byte order mark of UTF-16, which Windows PowerShell
-// writes for "> file".
-func IsUTF16(data []byte) bool {
-	return strings.HasPrefix(string(data), "\xff\xfe") || strings.HasPrefix(string(data), "\xfe\xff")
-}
-
 // NewReader removes a leading byte order mark, and converts UTF-16 with such a mark to UTF-8. It
 // leaves other input unchanged.
 func NewReader(r io.Reader) io.Reader {

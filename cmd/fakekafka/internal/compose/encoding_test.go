@@ -48,3 +48,10 @@ func TestErrorNamesTheLineOfAByteThatIsNotText(t *testing.T) {
 	_, _, err = load(t, Options{}, services(oneBroker)+"# \x01\n")
 	require.ErrorContains(t, err, "compose.yaml: line 3: control characters")
 }
+
+func TestMountedScriptMayHaveAByteOrderMark(t *testing.T) {
+	plan, _, err := load(t, Options{}, services(oneBroker, "init: {image: apache/kafka, command: sh /t.sh, volumes: ['./t.sh:/t.sh']}"),
+		"t.sh", "\ufeffkafka-topics.sh --create --topic t --partitions 2\n")
+	require.NoError(t, err)
+	require.Equal(t, "kafka#1=9092 t:2:0", layout(plan))
+}

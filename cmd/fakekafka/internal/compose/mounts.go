@@ -13,6 +13,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // mount is a volume, config or secret in a container.
@@ -108,7 +109,7 @@ func (s *service) readFile(file string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, script.MaxBytes+1))
+	data, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), script.MaxBytes+1))
 	return string(data), err
 }
 

@@ -15,8 +15,6 @@ import (
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // Unknown stands for text that is only known when the script runs.
@@ -256,7 +254,7 @@ func (r *reader) source(text string) {
 		r.err = fmt.Errorf("its brackets are nested more than %d deep, which is the limit", maxBrackets)
 		return
 	}
-	text = bareKeys.ReplaceAllString(strings.TrimPrefix(text, textfile.BOM), `["$1"]=`)
+	text = bareKeys.ReplaceAllString(text, `["$1"]=`)
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
 		r.err = fmt.Errorf("it is not valid shell code: %w", err)
