@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // File holds the modules of each section, such as KafkaServer.
@@ -169,13 +170,13 @@ func (p *parser) word(expected string) string {
 		if w == "" {
 			p.fail(expected)
 		}
-		p.pos += len(w)
+		p.pass(w)
 		return w
 	}
 	if m[2]+m[4] == "" && p.unclosed == nil {
 		p.unclosed = p.errorHere(expected)
 	}
-	p.pos += len(m[0])
+	p.pass(m[0])
 	return escape.ReplaceAllStringFunc(m[1]+m[3], func(s string) string {
 		if r, err := strconv.ParseUint(s[1:], 8, 8); err == nil {
 			return string(rune(r))
@@ -187,6 +188,16 @@ func (p *parser) word(expected string) string {
 	})
 }
 
+// pass moves past a word, which must not come from a file in another encoding.
+func (p *parser) pass(word string) {
+	if err := textfile.Check(word); err != nil && p.syntax == fileSyntax && p.err == nil {
+		p.err = fmt.Errorf("line %d: %w", p.line(), err)
+	}
+	p.pos += len(word)
+}
+
+func (p *parser) line() int { return 1 + strings.Count(p.text[:p.pos], "\n") }
+
 func (p *parser) fail(expected string) {
 	if p.err == nil {
 		p.err = cmp.Or(p.unclosed, p.errorHere(expected))
@@ -197,5 +208,5 @@ func (p *parser) errorHere(expected string) error {
 	if strings.HasPrefix(p.text[p.pos:], "#") {
 		expected += "; a comment starts with //, not with #"
 	}
-	return fmt.Errorf("line %d: expected %s", 1+strings.Count(p.text[:p.pos], "\n"), expected)
+	return fmt.Errorf("line %d: expected %s", p.line(), expected)
 }

@@ -41,6 +41,8 @@ func TestErrorsNameLineAndHideText(t *testing.T) {
 		"KafkaServer { M required user_a=\"secret\"; }":          "line 1: expected ;",
 		"KafkaServer {\n M required user_a=\"secret;\n};":        "line 2: expected a value",
 		"KafkaServer { M required user_a=“secret”; };":           "straight quotes",
+		"// \ufffd\nA { M required user_a=\"secret\ufffd\"; };":  "line 2: a character is not valid UTF-8",
+		"A {\n\ufffdM required user_a=secret; };":                "line 2: a character is not valid UTF-8",
 		"# secret\nKafkaServer { M required; };":                 "a comment starts with //",
 		"KafkaServer { M secret; };":                             "expected required",
 		"KafkaServer { M required user_a=my secret; };":          "expected =",

@@ -36,8 +36,8 @@ func NewReader(input io.Reader, o Options) *Reader {
 }
 
 // Next returns the next record, which owns its memory, as soon as the input has its last byte, or
-// the end of its line if it is a scalar. It returns io.EOF at the end. Any other error starts with
-// "line N", and later calls repeat it.
+// the end of its line if it is a scalar. The test for a byte order mark needs the first three bytes.
+// Next returns io.EOF at the end. Any other error starts with "line N", and later calls repeat it.
 func (r *Reader) Next() (Record, error) {
 	var value []byte
 	if r.err == nil {

@@ -2,6 +2,7 @@
 package textfile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -22,13 +23,16 @@ func NewReader(r io.Reader) io.Reader {
 // so that such a byte in a comment does no harm. Pass the text that matters to [Check].
 func Decode(data []byte) (string, error) {
 	text, _, err := transform.Bytes(transform.Chain(unicode.BOMOverride(transform.Nop), unicode.UTF8.NewDecoder()), data)
+	if bytes.IndexByte(text, 0) >= 0 {
+		return "", errors.New("the file is not text; save it as UTF-8")
+	}
 	return string(text), err
 }
 
 // Check returns an error if a part of Decode's result was in another encoding.
 func Check(text string) error {
-	if strings.ContainsAny(text, "\ufffd\x00") {
-		return errors.New("the text is not UTF-8; save the file as UTF-8")
+	if strings.Contains(text, "\ufffd") {
+		return errors.New("a character is not valid UTF-8; retype it, and save the file as UTF-8")
 	}
 	return nil
 }

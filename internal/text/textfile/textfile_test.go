@@ -16,10 +16,12 @@ func TestDecode(t *testing.T) {
 		require.Equal(t, "zü", text, "%q", data)
 		require.NoError(t, Check(text))
 	}
+	_, err := Decode([]byte("z\x00\xfc\x00"))
+	require.ErrorContains(t, err, "save it as UTF-8")
 }
 
 func TestCheckRejectsOtherEncodings(t *testing.T) {
-	for _, data := range []string{"z\xfc", "\xef\xbb\xbfz\xfc", "z\x00u\x00"} {
+	for _, data := range []string{"z\xfc", "\xef\xbb\xbfz\xfc"} {
 		text, err := Decode([]byte(data))
 		require.NoError(t, err)
 		require.True(t, utf8.ValidString(text), "%q", data)

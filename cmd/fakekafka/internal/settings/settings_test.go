@@ -32,12 +32,10 @@ func TestFileEncodings(t *testing.T) {
 
 func TestOtherEncodingsAreRejected(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "settings.txt")
-	for content, line := range map[string]string{"# Z\xfcrich\nbroker.rack=z\xfcrich": "Line 2", "a\x00=\x001\x00": "Line 1"} {
-		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
-		require.ErrorContains(t, Set{}.AddFile(path), line+": the text is not UTF-8; save the file as UTF-8")
-		_, err := entry{value: path, indirect: true}.secret()
-		require.ErrorContains(t, err, "save the file as UTF-8")
-	}
+	require.NoError(t, os.WriteFile(path, []byte("# Z\xfcrich\nbroker.rack=z\xfcrich"), 0o600))
+	require.ErrorContains(t, Set{}.AddFile(path), "Line 2: a character is not valid UTF-8")
+	_, err := entry{value: path, indirect: true}.secret()
+	require.ErrorContains(t, err, "save the file as UTF-8")
 }
 
 func TestListenersOfImages(t *testing.T) {
