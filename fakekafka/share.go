@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // Delivery is the state of one record in a share group. Package [sharepartition] documents its

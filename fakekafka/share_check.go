@@ -10,8 +10,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // readDeliveries calls read once, with a function that returns the states of a partition's records at

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // shareConsumer returns a member of the share group "g".

@@ -22,7 +22,7 @@ const module = "github.com/fakekafka/fakekafka"
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
 var rulePackages = []string{
-	"assignors", "fetchsession", "groups", "partitionlog", "internal/kafka/sharepartition", "internal/kafka/transactions",
+	"assignors", "fetchsession", "groups", "partitionlog", "sharepartition", "internal/kafka/transactions",
 	"internal/broker/members", "internal/evidence/ownership", "internal/broker/groupcontrol", "internal/kafka/clientprofile",
 	"internal/kafka/groupstate", "internal/kafka/recordstream", "internal/kafka/response", "internal/kafka/topicregex", "internal/collections/timerheap",
 }

@@ -25,7 +25,7 @@ var layers = []layer{
 
 	// Kafka's rules, as state machines.
 	{"", "assignors fetchsession internal/kafka/transactions partitionlog"},
-	{"", "groups/model internal/kafka/sharepartition"},
+	{"", "groups/model sharepartition"},
 	{"internal", "kafka/groupstate"},
 	{"groups/internal", "effects javaorder names subscription"},
 	{"groups/internal", "membership offsetstore shortcut"},

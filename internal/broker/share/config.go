@@ -7,8 +7,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // groupConfig is an immutable copy of a group's configs.

@@ -9,8 +9,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // This file decides where and when the dead letters of KIP-1191 are written. A record is archived

@@ -6,8 +6,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // post adds an event to the group's timeline. s is nil on the loop.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // maxLetterBatch bounds the memory of a batch of several letters.

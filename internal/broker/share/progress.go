@@ -3,7 +3,7 @@ package share
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // This file reports the work that a group has in progress. Its functions run on the loop.

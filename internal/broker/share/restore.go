@@ -9,8 +9,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // Restore replays the state from a data directory. It runs before the loop starts.

@@ -8,9 +8,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // checkpointBytes is how much state is written before snapshots replace all earlier records.

@@ -5,7 +5,7 @@ import (
 	"container/heap"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/kafka/sharepartition"
+	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
 // A timer is not canceled when its records are acknowledged. It fires and moves on to the next
