@@ -116,6 +116,21 @@ func TestSpentRuleKeepsOrderOfScriptedMembers(t *testing.T) {
 	}
 }
 
+// The hook stands for a busy machine.
+func TestJoinAllWaitsWhileItsRequestsAdvance(t *testing.T) {
+	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		slow := k.On(fakekafka.JoinGroup).Before(func(*fakekafka.Call) { time.Sleep(700 * time.Millisecond) })
+		k.Group("billing").Lockstep() // so that each member sends one request
+		k.JoinAll("billing", members(10, memberKinds["range"])...)
+		require.Equal(t, 10, slow.Count())
+
+		began := time.Now()
+		k.JoinAll("billing", slices.Repeat([]fakekafka.Member{{Topics: []string{"orders"}}}, 100)...)
+		require.Equal(t, 30*time.Second, time.Since(began), "the wait has a limit")
+		slow.Remove()
+	}, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
+}
+
 func TestCloseWhileScriptedRequestReachesHold(t *testing.T) {
 	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 		before := k.On(fakekafka.JoinGroup).Before(func(c *fakekafka.Call) { <-c.Context().Done() })

@@ -61,24 +61,33 @@ func (dr *Driver) InFlight() (busy []string) {
 	return busy
 }
 
-// idleTimeout bounds AwaitIdle, because a rule's callback may block a scripted request.
-const idleTimeout = 2 * time.Second
+// These bound AwaitIdle. A rule's callback may block one scripted request, or keep causing new ones.
+const (
+	requestTimeout = 2 * time.Second
+	idleTimeout    = 30 * time.Second
+)
 
 // AwaitIdle waits until the scripted members have done everything that needs no time to pass. It
 // does not wait for the hooks of other scopes than that of name, which is a group or a scope's prefix.
 // It must not be called on the loop.
 func (dr *Driver) AwaitIdle(name string) {
-	scope := journal.ScopeOf(name)
-	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
-	defer cancel()
+	scope, began := journal.ScopeOf(name), time.Now()
 	blocksRequests := eventloop.HasTurn() // its own request and all others wait for the caller
-	err := dr.Loop.Await(ctx, func() bool {
+	isIdle := func() bool {
 		isBusy := !blocksRequests && dr.hasBusyQueue(scope)
 		return len(dr.ready) == 0 && dr.Groups.Flushed() && !isBusy && !dr.Loop.Due(dr.Clock.Now())
-	})
-	if errors.Is(err, context.DeadlineExceeded) {
-		dr.Journal.NoteTimeLimitIn(scope, "a call continues", idleTimeout, "scripted members are still reacting")
 	}
+	// Many requests can take long on a busy machine, so each one restarts the time.
+	for left := requestTimeout; left > 0; {
+		ctx, cancel := context.WithTimeout(context.Background(), left)
+		err := dr.Loop.Await(ctx, isIdle)
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) {
+			return
+		}
+		left = min(requestTimeout-time.Since(dr.latestTurn(scope)), idleTimeout-time.Since(began))
+	}
+	dr.Journal.NoteTimeLimitIn(scope, "a call continues", time.Since(began).Truncate(time.Second), "scripted members are still reacting")
 }
 
 // Driver runs the scripted members of a cluster on the control loop.

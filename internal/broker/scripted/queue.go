@@ -3,6 +3,7 @@ package scripted
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
@@ -18,6 +19,7 @@ type requestQueue struct {
 	mu      sync.Mutex
 	queue   []*peer
 	running bool
+	turnAt  time.Time // when the latest request got its turn
 }
 
 // enqueue queues a new request. It runs on the loop.
@@ -52,6 +54,20 @@ func (dr *Driver) hasBusyQueue(scope string) bool {
 	return false
 }
 
+// latestTurn returns when an unfinished queue that concerns a scope last gave a request its turn.
+func (dr *Driver) latestTurn(scope string) (at time.Time) {
+	dr.Loop.Inspect(func() {
+		for _, q := range dr.queues {
+			q.mu.Lock()
+			if journal.Visible(scope, q.scope) && q.turnAt.After(at) {
+				at = q.turnAt
+			}
+			q.mu.Unlock()
+		}
+	})
+	return at
+}
+
 func (q *requestQueue) add(p *peer) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -71,7 +87,7 @@ func (q *requestQueue) run() {
 			return
 		}
 		p := q.queue[0]
-		q.queue = q.queue[1:]
+		q.queue, q.turnAt = q.queue[1:], time.Now()
 		q.mu.Unlock()
 		// Wait for the end of the loop's turn. It may still ask whether a rule applies to the requests
 		// of other members, and this request can use that rule up.
