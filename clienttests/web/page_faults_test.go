@@ -125,7 +125,7 @@ func TestPageShowsStoppedBrokers(t *testing.T) {
 	b.act("brokers/1/start")
 	b.act("brokers/2/start")
 	p.visit("groups?name=billing", "Offsets")
-	require.NotContains(t, eval[string](p, "document.body.innerText"), "See the brokers")
+	p.await(`!document.body.innerText.includes("See the brokers")`) // the headings appear before the first refresh
 	b.act("brokers/1/stop")
 	b.act("brokers/2/stop")
 	p.await(`document.body.innerText.includes("is not running") && !document.body.innerText.includes("Offsets")`)
