@@ -41,7 +41,7 @@ func (s *scanner) unexpected(expected string, text []byte) error {
 // because an incomplete line is noticed only on a later one.
 func (s *scanner) syntaxError(buffered []byte, at int) error {
 	// The decoder's own message can quote half a character or escape, if its buffer ends there.
-	err := json.Unmarshal(s.extend(buffered, at, len(`\uXXXX`)), new(json.RawMessage))
+	err := json.Unmarshal(s.extend(buffered, at, unitEscapeSize), new(json.RawMessage))
 	text := s.lineText(buffered)
 	switch s.count(buffered[:at]); {
 	case s.line > s.start:

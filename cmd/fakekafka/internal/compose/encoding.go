@@ -4,17 +4,15 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/compose-spec/compose-go/v2/types"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // This file finds the values in which decoding has replaced a byte. They are found after parsing,
 // because such a byte is harmless in a comment. A file in valid UTF-8 needs no check.
-
-// isDamaged reports whether a text has U+FFFD or a byte that is not UTF-8.
-func isDamaged(text string) bool { return strings.ContainsRune(text, utf8.RuneError) }
 
 func notUTF8(line int) error {
 	return fmt.Errorf("line %d: a value is not valid UTF-8; save the file as UTF-8", line)
@@ -22,7 +20,7 @@ func notUTF8(line int) error {
 
 // checkScalars returns an error for the first key or value with a replaced byte.
 func checkScalars(n *yaml.Node) error {
-	if isDamaged(n.Value) {
+	if textfile.Check(n.Value) != nil {
 		return notUTF8(n.Line)
 	}
 	for _, inner := range n.Content {
@@ -40,7 +38,7 @@ var assignment = regexp.MustCompile(`^\s*(?:export\s+)?([^\s=:#]+)\s*[=:]`)
 func checkVariables(text string, values types.Mapping) error {
 	damaged := map[string]bool{}
 	for name, value := range values {
-		damaged[name] = isDamaged(value)
+		damaged[name] = textfile.Check(value) != nil
 	}
 	for i, line := range strings.Split(text, "\n") {
 		if found := assignment.FindStringSubmatch(line); found != nil && damaged[found[1]] {
