@@ -8,7 +8,7 @@ require (
 	github.com/fakekafka/fakekafka v0.0.0-20270110045747-3a0e760a07ac
 	github.com/google/go-containerregistry v0.22.1
 	github.com/twmb/franz-go v1.22.6
-	github.com/twmb/franz-go/pkg/kadm v1.20.1
+	github.com/twmb/franz-go/pkg/kadm v1.20.2
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 )
 
