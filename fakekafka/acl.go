@@ -67,6 +67,8 @@ func ParseACL(text string) (ACLList, error) {
 // ACLs enables Kafka's standard authorizer and creates the ACLs. Clients may then do only what an
 // ACL allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option
 // may be repeated.
+//
+//go:noinline
 func ACLs(acls ...ACL) Option {
 	return embeddedOnly("ACLs", core.Option(func(o *core.Options) error {
 		normalized, err := normalizeACLs(acls)
@@ -81,6 +83,8 @@ func ACLs(acls ...ACL) Option {
 
 // SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The
 // option may be repeated, and adds to the config super.users.
+//
+//go:noinline
 func SuperUsers(principals ...string) Option {
 	return embeddedOnly("SuperUsers", core.Option(func(o *core.Options) error {
 		a := o.Authorizer()

@@ -15,6 +15,8 @@ import (
 //
 // An error during a stop then does not fail the test either, and [App.Err] returns the latest error.
 // A panic in the function of [Cluster.Go], and a program that cannot start, still fail the test.
+//
+//go:noinline
 func RestartOnError() Option {
 	return core.Set(func(o *core.Options) { o.OnError = core.Restart })
 }
@@ -24,6 +26,8 @@ func RestartOnError() Option {
 // test, the process stays down after an error, and [App.Exited] returns that error.
 //
 // In a search of package explore, a run with faults always restarts the process.
+//
+//go:noinline
 func NoProcessErrors() Option {
 	return core.Set(func(o *core.Options) { o.OnError = core.Fail })
 }

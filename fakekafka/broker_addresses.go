@@ -14,6 +14,8 @@ import (
 // Broker adds a broker with this node ID. Give it once per broker, in place of [Brokers]. listen is
 // the HOST:PORT of the broker's first listener. If it is empty, the broker takes the address that
 // [Listen] or the default gives to its position in the order of node IDs.
+//
+//go:noinline
 func Broker(id int, listen string) Option {
 	return embeddedOnly("Broker", core.Option(func(o *core.Options) error {
 		bind, err := parseBroker(id, listen)
@@ -49,6 +51,8 @@ func parseBroker(id int, listen string) (*listener.Addr, error) {
 // TLS it advertises the host of [Listen], which the certificate names, so pass your host there too.
 //
 // [Cluster.DialContext] still dials TCP, so give clients the dialer of your own network.
+//
+//go:noinline
 func ListenFunc(listen func(network, address string) (net.Listener, error)) Option {
 	return embeddedOnly("ListenFunc", core.Option(func(o *core.Options) error {
 		if listen == nil {

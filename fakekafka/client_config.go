@@ -68,12 +68,16 @@ type clientOptions struct {
 
 // AsUser selects the SASL user. It is required if the cluster has several. With mutual TLS and no
 // SASL, name is the certificate's subject, as in [Cluster.ClientTLSFor].
+//
+//go:noinline
 func AsUser(name string) ClientOption {
 	return func(o *clientOptions) { o.user, o.named = name, true }
 }
 
 // KeepTimers leaves the client's timers as the application or the library sets them. Pass it if a rule
 // delays librdkafka's automatic commits, or to check Java's under KIP-848 with [Group.RequireHandled].
+//
+//go:noinline
 func KeepTimers() ClientOption {
 	return func(o *clientOptions) { o.keepTimers = true }
 }

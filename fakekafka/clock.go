@@ -23,6 +23,8 @@ import (
 // Delay, a hook that takes over 2 s, or the limit of [Group.ExpectMembers]. In [Group.Lockstep],
 // admitted members also wait 2 s of real time for one whose second JoinGroup a fault or a pause
 // delays.
+//
+//go:noinline
 func ManualClock(start time.Time) Option {
 	return embeddedOnly("ManualClock", core.Option(func(o *core.Options) error {
 		if start.IsZero() {

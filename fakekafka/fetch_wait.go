@@ -19,6 +19,8 @@ import (
 // member's. A cap that is set here applies to all, so a call that sends a single fetch, such as
 // kafka-go's Conn.ReadMessage, times out early. A fetch that asks for more than one byte
 // (fetch.min.bytes) is never capped.
+//
+//go:noinline
 func MaxFetchWait(d time.Duration) Option {
 	return embeddedOnly("MaxFetchWait", core.Option(func(o *core.Options) error {
 		if d != 0 && d < time.Millisecond {

@@ -94,6 +94,8 @@ func (g *Group) awaitEvidence(tb testing.TB) (isClear bool) {
 //
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
 // undo the new owner's commit, so it is reported, and the entry names the client.
+//
+//go:noinline
 func (g *Group) UnsafeCommits() []string {
 	return unlessGuests(g, func() []string {
 		return append(g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits)), g.limitFindings()...)

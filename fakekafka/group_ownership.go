@@ -80,6 +80,8 @@ func (g *Group) Interruptions() []Interruption {
 // owned it. A member owns a partition until it gives it up, leaves or is removed. A static member
 // whose client has stopped is no second owner. In a cooperative rebalance, the leader's assignment counts,
 // even if the owner releases the partition before the other member has received that assignment.
+//
+//go:noinline
 func (g *Group) DoubleOwners() []string {
 	return unlessGuests(g, func() []string {
 		var all []string

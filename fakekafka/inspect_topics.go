@@ -83,6 +83,7 @@ func (t *TopicHandle) ScanBackward(partition int32, from int64) iter.Seq2[LogRec
 	return t.scan(partition, from, true)
 }
 
+//go:noinline
 func (t *TopicHandle) scan(partition int32, from int64, backward bool) iter.Seq2[LogRecord, error] {
 	return func(yield func(LogRecord, error) bool) {
 		err := t.k.core.Scan(t.name, partition, from, backward, func(r *match.Record) bool {

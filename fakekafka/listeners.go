@@ -38,6 +38,8 @@ type ListenerConfig struct {
 //
 // Named listeners replace the default one. [Cluster.Bootstrap], [Cluster.Addrs], [Listen] and
 // [Advertise] refer to the first; [Cluster.Listener] returns the addresses of any.
+//
+//go:noinline
 func Listener(name string, c ListenerConfig) Option {
 	return embeddedOnly("Listener", core.Set(func(o *core.Options) {
 		o.Broker.Listeners = append(o.Broker.Listeners, listener.Spec{
@@ -93,6 +95,8 @@ func (k *Cluster) Listener(name string) ListenerInfo {
 }
 
 // ClusterID sets the cluster ID that clients see. Default: a UUID drawn from the [Seed].
+//
+//go:noinline
 func ClusterID(id string) Option {
 	return embeddedOnly("ClusterID", core.Option(func(o *core.Options) error {
 		isText := utf8.ValidString(id) && !strings.ContainsFunc(id, unicode.IsControl)

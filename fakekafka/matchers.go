@@ -42,11 +42,15 @@ func (r Record) Where(description string, accept func(Record) bool) Record {
 }
 
 // AnyKey makes an expected record accept any key, including null.
+//
+//go:noinline
 func (r Record) AnyKey() Record {
 	return r.withRules(func(rules *match.Rules) { rules.AnyKey = true })
 }
 
 // HasHeader makes an expected record require this header, among any others.
+//
+//go:noinline
 func (r Record) HasHeader(key, value string) Record {
 	return r.withRules(func(rules *match.Rules) {
 		rules.HasHeaders = append(slices.Clip(rules.HasHeaders), match.Header{Key: key, Value: []byte(value)})

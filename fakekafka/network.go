@@ -15,6 +15,8 @@ import (
 // InMemoryNetwork runs the brokers without sockets. Clients must connect through
 // [Cluster.DialContext]. [Bubble] implies it; pass it yourself to start a cluster in a
 // testing/synctest bubble of your own.
+//
+//go:noinline
 func InMemoryNetwork() Option {
 	return embeddedOnly("InMemoryNetwork", core.Option(func(o *core.Options) error {
 		o.Memory = memnet.New()

@@ -39,6 +39,8 @@ func Replicas(n int) TopicConfig { return TopicConfig{replicationFactor, fmt.Spr
 
 // Topic creates a topic before the cluster accepts clients. Partition p is led by broker (p mod
 // n)+1 of n.
+//
+//go:noinline
 func Topic(name string, partitions int, configs ...TopicConfig) Option {
 	return core.Option(func(o *core.Options) error {
 		t := metadata.TopicSpec{Name: name, Partitions: int32(partitions)}
@@ -67,6 +69,8 @@ func Topic(name string, partitions int, configs ...TopicConfig) Option {
 
 // Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id
 // (default 1). [Broker] chooses each ID and address instead.
+//
+//go:noinline
 func Brokers(n int) Option {
 	return core.Option(func(o *core.Options) error {
 		if n < 1 || n > 1000 {
@@ -79,6 +83,8 @@ func Brokers(n int) Option {
 
 // Racks sets the rack of each broker, in order. It needs exactly one per broker. By default
 // brokers have the rack of the config broker.rack, or none.
+//
+//go:noinline
 func Racks(racks ...string) Option {
 	return embeddedOnly("Racks", core.Set(func(o *core.Options) { o.Broker.Racks = racks }))
 }
@@ -89,6 +95,8 @@ func Racks(racks ...string) Option {
 //
 // So that a container's settings carry over, "cluster.id" has the effect of [ClusterID], and names
 // that start with "confluent.", "rest." or "schema.registry." are ignored.
+//
+//go:noinline
 func Config(name, value string) Option {
 	if name == "cluster.id" {
 		return embeddedOnly("Config", ClusterID(value))
@@ -106,18 +114,24 @@ func Config(name, value string) Option {
 }
 
 // AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
+//
+//go:noinline
 func AutoCreateTopics(on bool) Option {
 	return embeddedOnly("AutoCreateTopics", Config("auto.create.topics.enable", fmt.Sprint(on)))
 }
 
 // ImmediateAutoCreate makes an auto-created topic exist in the Metadata response that creates it.
 // By default that response reports the topic as unknown, as Kafka's does, and the client asks again.
+//
+//go:noinline
 func ImmediateAutoCreate() Option {
 	return embeddedOnly("ImmediateAutoCreate", core.Set(func(o *core.Options) { o.Broker.ImmediateAutoCreate = true }))
 }
 
 // Listen sets the first broker's address. Further brokers use the following ports. The default,
 // "127.0.0.1:0", selects free ports. It cannot be combined with [InMemoryNetwork].
+//
+//go:noinline
 func Listen(addr string) Option {
 	return embeddedOnly("Listen", core.Option(func(o *core.Options) error {
 		if addr == "" {
@@ -131,6 +145,8 @@ func Listen(addr string) Option {
 // Advertise sets the HOST or HOST:PORT that clients of the first listener are told to connect to.
 // Further brokers advertise the following ports. Default: the bound address. If that is every
 // address, as with Listen("0.0.0.0:9092"), each client is told the one by which it connected.
+//
+//go:noinline
 func Advertise(addr string) Option {
 	return embeddedOnly("Advertise", core.Option(func(o *core.Options) error {
 		if _, err := listener.ParseAdvertised(addr); err != nil {
@@ -145,6 +161,8 @@ func Advertise(addr string) Option {
 // heartbeat every 5 s, the server-side assignor runs at Kafka's interval, and internal topics are
 // created asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is
 // set. docs/reference/options.md lists all shortcuts.
+//
+//go:noinline
 func KafkaTimings() Option {
 	return core.Set(func(o *core.Options) { o.Broker.KafkaTimings = true })
 }
@@ -152,6 +170,8 @@ func KafkaTimings() Option {
 // Logger sets the brokers' logger. By default, [Start] writes warnings to the test log and [New]
 // logs nothing. The handler runs on its own goroutine, one record at a time, and may call the
 // cluster.
+//
+//go:noinline
 func Logger(l *slog.Logger) Option {
 	return core.Option(func(o *core.Options) error {
 		if l == nil {
@@ -165,6 +185,8 @@ func Logger(l *slog.Logger) Option {
 // Seed sets the seed for IDs and random choices. By default it is random, and a failed test logs
 // it. Without a [DataDir], the next cluster with the same seed repeats member IDs. A client that
 // outlives the first cluster can then share its ID with another, so restart the clients too.
+//
+//go:noinline
 func Seed(n uint64) Option {
 	return core.Option(func(o *core.Options) error {
 		if n == 0 {
@@ -183,6 +205,8 @@ func Seed(n uint64) Option {
 //
 // The history keeps as many events as fit in a tenth of the limit, from 2,048 to 131,072. Without
 // a limit it keeps 131,072 events, or fewer if they are large.
+//
+//go:noinline
 func MaxMemory(bytes int64) Option {
 	return core.Option(func(o *core.Options) error {
 		if bytes < 1<<20 {
@@ -196,6 +220,8 @@ func MaxMemory(bytes int64) Option {
 // NoLeaks fails the test if a client is still connected when it ends. A client that a process
 // of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it. If the test
 // calls [Cluster.Close], the check runs then.
+//
+//go:noinline
 func NoLeaks() Option {
 	return embeddedOnly("NoLeaks", core.Set(func(o *core.Options) { o.NoLeaks = true }))
 }
@@ -212,6 +238,8 @@ func NoLeaks() Option {
 // Once a process has failed the test, an Await call fails at once unless its condition already
 // holds. Waits with a context are not affected. In a search's run without faults, a panic does not
 // end the waits with [RestartOnError].
+//
+//go:noinline
 func WaitLimit(d time.Duration) Option {
 	return core.Option(func(o *core.Options) error {
 		if d <= 0 {
@@ -226,6 +254,8 @@ func WaitLimit(d time.Duration) Option {
 // where the application's do. The name is "java", the default; "librdkafka", for the clients that
 // are built on that library; or "sarama", which also matches kafka-go's Hash balancer. It has no
 // effect on clients.
+//
+//go:noinline
 func Partitioner(name string) Option {
 	return core.Option(func(o *core.Options) error {
 		if err := o.Placement.Set(name); err != nil {
@@ -239,6 +269,8 @@ func Partitioner(name string) Option {
 // returns an error or an invalid assignment, the test fails; the member's request gets
 // UNKNOWN_SERVER_ERROR and has no effect. The assignor may inspect the cluster, but must not
 // change it or wait for it.
+//
+//go:noinline
 func Assignor(name string, a assignors.ServerAssignor) Option {
 	return embeddedOnly("Assignor", core.Option(func(o *core.Options) error {
 		if a == nil || name == "" {
@@ -261,12 +293,16 @@ func Assignor(name string, a assignors.ServerAssignor) Option {
 // Leader epochs start at 0 again. If one was higher, sarama and librdkafka consumers hang until they
 // are restarted, and [Cluster.Diagnoses] names them. With [Seed], member IDs repeat too, so two
 // workers can share one.
+//
+//go:noinline
 func StableIDs() Option {
 	return embeddedOnly("StableIDs", core.Set(func(o *core.Options) { o.Broker.StableIDs = true }))
 }
 
 // DualStack makes each listener on 127.0.0.1 also accept connections on ::1, if the machine has
 // IPv6. Some clients try only one of the addresses of "localhost".
+//
+//go:noinline
 func DualStack() Option {
 	return embeddedOnly("DualStack", core.Set(func(o *core.Options) { o.Broker.DualStack = true }))
 }

@@ -64,6 +64,8 @@ func (r Record) At(t time.Time) Record {
 }
 
 // WithKey returns the record with this key.
+//
+//go:noinline
 func (r Record) WithKey(key string) Record {
 	r.Key = []byte(key)
 	if r.rules == nil {

@@ -12,6 +12,8 @@ import (
 // SCRAM-SHA-256 and SCRAM-SHA-512. Its principal is "User:" followed by the name.
 // Give the option once per user; a later password replaces an earlier one, with a warning. The
 // test's own calls, and scripted members, need no credentials.
+//
+//go:noinline
 func User(name, password string) Option {
 	return embeddedOnly("User", core.Option(func(o *core.Options) error {
 		if err := authn.CheckUser(name, password); err != nil {
@@ -29,6 +31,8 @@ type OAuthValidator func(token string, extensions map[string]string) (user strin
 
 // OAuthBearer requires clients to authenticate with SASL, and enables the mechanism OAUTHBEARER.
 // A nil validator accepts any unsigned JWT with the claims sub and exp, as Kafka does by default.
+//
+//go:noinline
 func OAuthBearer(validate OAuthValidator) Option {
 	return embeddedOnly("OAuthBearer", core.Option(func(o *core.Options) error {
 		o.Broker.Security.OAuth = true

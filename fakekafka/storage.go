@@ -14,6 +14,8 @@ import (
 //
 // A [Topic] that the directory already has keeps its stored partitions and configs. The start fails
 // if the directory is in use, damaged, or written in a newer format.
+//
+//go:noinline
 func DataDir(path string) Option {
 	return embeddedOnly("DataDir", core.Option(func(o *core.Options) error {
 		if path == "" {
@@ -26,6 +28,8 @@ func DataDir(path string) Option {
 
 // Fsync flushes every write to the [DataDir] to the device before it is acknowledged. The data then
 // also survives a power failure, but writes are much slower.
+//
+//go:noinline
 func Fsync() Option {
 	return embeddedOnly("Fsync", core.Set(func(o *core.Options) { o.Broker.Storage.Fsync = true }))
 }

@@ -22,6 +22,8 @@ import (
 //
 // A result of GetConfigForClient that sets ClientAuth trusts only its own ClientCAs. If it has none,
 // [MutualTLS] adds the generated CA.
+//
+//go:noinline
 func TLS(config *tls.Config) Option {
 	return embeddedOnly("TLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config }))
 }
@@ -30,6 +32,8 @@ func TLS(config *tls.Config) Option {
 // from the ClientCAs given to [TLS]. Without SASL, the certificate's subject is the client's
 // principal, such as "User:CN=alice". A ClientAuth given to [TLS] takes precedence, even if it makes
 // the certificate optional.
+//
+//go:noinline
 func MutualTLS() Option {
 	return embeddedOnly("MutualTLS", core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true }))
 }

@@ -23,6 +23,8 @@ import (
 //
 // Releases before 3.7 reject writes with acks=all if a topic's own min.insync.replicas exceeds its
 // replicas. They reject transactions if you set transaction.state.log.min.isr in that way.
+//
+//go:noinline
 func Version(version string) Option {
 	return embeddedOnly("Version", core.Option(func(o *core.Options) (err error) {
 		if o.Broker.Release, err = release.Find(version); err != nil {
@@ -34,6 +36,8 @@ func Version(version string) Option {
 
 // MaxVersion limits one API to this version and older ones, in addition to [Version]. With -1 the
 // API is not served at all. It is an error if the version is older than all that are served.
+//
+//go:noinline
 func MaxVersion(api API, version int16) Option {
 	return embeddedOnly("MaxVersion", core.Option(func(o *core.Options) error {
 		if err := checkMaxVersion(api, version); err != nil {

@@ -25,6 +25,8 @@ const EnvBootstrap = "FAKEKAFKA_BOOTSTRAP"
 
 // FromEnv selects the cluster in FAKEKAFKA_BOOTSTRAP. If the variable is empty, the test uses the
 // embedded broker. opts configure the client that seeds and inspects, for example with TLS or SASL.
+//
+//go:noinline
 func FromEnv(opts ...kgo.Opt) fakekafka.Option {
 	var connector backend.Connector
 	if seeds := strings.Fields(strings.ReplaceAll(os.Getenv(EnvBootstrap), ",", " ")); len(seeds) > 0 {

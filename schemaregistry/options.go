@@ -36,6 +36,8 @@ func collect(opts []Option) (options, error) {
 }
 
 // Listen sets the address, such as "127.0.0.1:8081". The default is a free port on loopback.
+//
+//go:noinline
 func Listen(address string) Option {
 	return func(o *options) error {
 		if o.address = address; !strings.Contains(address, ":") {
@@ -47,6 +49,8 @@ func Listen(address string) Option {
 
 // Compatibility sets the level that applies until a client sets another: NONE, BACKWARD, FORWARD or
 // FULL, or one of the last three followed by _TRANSITIVE. The default is BACKWARD.
+//
+//go:noinline
 func Compatibility(level string) Option {
 	return func(o *options) (err error) {
 		o.store.DefaultLevel, err = store.ParseLevel(level)
@@ -57,6 +61,8 @@ func Compatibility(level string) Option {
 // AllowInvalidAvro accepts new Avro schemas with invalid defaults, invalid namespaces or names beyond
 // ASCII, as Confluent's registry did before release 8.0.5. A request that normalizes its schema
 // still needs valid defaults.
+//
+//go:noinline
 func AllowInvalidAvro() Option {
 	return func(o *options) error {
 		o.store.AllowInvalidAvro = true
@@ -69,6 +75,8 @@ var hostName = regexp.MustCompile(`^[a-z0-9_.-]+$|^[0-9a-f]*:[0-9a-f:.]+$`)
 // AllowHosts accepts requests for more host names, such as "schema-registry". By default the Host
 // header must name loopback or the address given to [Listen], which keeps web sites from reaching
 // the registry through the user's browser.
+//
+//go:noinline
 func AllowHosts(names ...string) Option {
 	return func(o *options) error {
 		for _, name := range names {
@@ -84,6 +92,8 @@ func AllowHosts(names ...string) Option {
 
 // BasicAuth requires HTTP basic authentication, and adds a user. Repeat it for more users. An
 // authenticated request may use any host name.
+//
+//go:noinline
 func BasicAuth(user, password string) Option {
 	return func(o *options) error {
 		if user == "" || password == "" || strings.Contains(user, ":") {

@@ -32,6 +32,8 @@ type Option func(*options)
 type options struct{ token string }
 
 // Token makes the API require the header "Authorization: Bearer TOKEN". An empty token has no effect.
+//
+//go:noinline
 func Token(token string) Option { return func(o *options) { o.token = token } }
 
 func collect(opts []Option) (o options) {

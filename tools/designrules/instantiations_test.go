@@ -2,13 +2,6 @@ package designrules
 
 import (
 	"fmt"
-	"go/importer"
-	"go/token"
-	"go/types"
-	"io"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,15 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var (
-	// notForUsers matches the packages that no user imports.
-	notForUsers = regexp.MustCompile(`/(internal|cmd|tools|clienttests|examples)(/|$)`)
-	// instantiation matches a function with type arguments in the compiler's assembly listing.
-	instantiation = regexp.MustCompile(`(?m)^(\S+\[.*) STEXT `)
+	// instantiation matches the name of a function with type arguments.
+	instantiation = regexp.MustCompile(`^\S+\[`)
 	// nonStandard matches an instantiation of the generics of any module, or with the types of one.
 	// Only their import paths have a dot before a slash.
 	nonStandard = regexp.MustCompile(`\w\.[a-z]+/`)
@@ -37,117 +27,24 @@ var (
 // test. Package internal/collections/concurrent shows how to avoid it.
 func TestUsersCompileNoGenericInternals(t *testing.T) {
 	long.Only(t)
-	var public []string
-	for _, p := range strings.Fields(goCommand(t, "list", "work")) {
-		if !notForUsers.MatchString(p) {
-			public = append(public, p)
-		}
-	}
-	require.Contains(t, public, module+"/fakekafka")
-	found := instantiationsOfImporter(t, public)
+	found := instantiations(functionsOfImporter(t, publicPackages(t)...))
 	require.Empty(t, found[:min(len(found), 10)], "a package that imports ours compiles %d instantiations", len(found))
 }
 
 func TestInstantiationsAreSeen(t *testing.T) {
-	found := instantiationsOfImporter(t, []string{module + "/tools/designrules/testdata/leaky"})
+	found := instantiations(functionsOfImporter(t, module+"/tools/designrules/testdata/leaky"))
 	for _, how := range []string{"inField", "inSignature"} {
 		require.True(t, slices.ContainsFunc(found, func(name string) bool { return strings.Contains(name, how) }), "%s is not in %q", how, found)
 	}
 }
 
-func goCommand(t *testing.T, args ...string) string {
-	t.Helper()
-	binary.SkipWithoutGo(t)
-	cmd := exec.Command("go", args...)
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	require.NoError(t, err, "go %s: %s%.2000s", args[0], &stderr, out)
-	return string(out)
-}
-
-// instantiationsOfImporter compiles a package that uses every exported name of the given packages,
-// and returns the instantiations that our code or our libraries cause in it.
-func instantiationsOfImporter(t *testing.T, paths []string) (found []string) {
-	importcfg := goCommand(t, append([]string{"list", "-export", "-deps", "-f", "{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}"}, paths...)...)
-	exports := map[string]string{}
-	for line := range strings.Lines(importcfg) {
-		path, file, _ := strings.Cut(strings.TrimSpace(strings.TrimPrefix(line, "packagefile ")), "=")
-		exports[path] = file
-	}
-	loader := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
-	user := userPackage{names: map[string]string{}}
-	for _, path := range paths {
-		pkg, err := loader.Import(path)
-		require.NoError(t, err)
-		user.use(pkg)
-	}
-	dir := t.TempDir()
-	src, cfg := filepath.Join(dir, "user.go"), filepath.Join(dir, "importcfg")
-	require.NoError(t, os.WriteFile(src, []byte("package user\n"+user.imports+user.decls.String()), 0o666))
-	require.NoError(t, os.WriteFile(cfg, []byte(importcfg), 0o666))
-	listing := goCommand(t, "tool", "compile", "-S", "-p", "user", "-importcfg", cfg, "-o", filepath.Join(dir, "user.o"), src)
-	for _, m := range instantiation.FindAllStringSubmatch(listing, -1) {
-		name := m[1]
+// instantiations returns the functions that are instantiations caused by our code or our libraries.
+func instantiations(functions []string) (found []string) {
+	for _, name := range functions {
 		isCausedByUs := strings.Contains(name, module) || nonStandard.MatchString(name) && !ofClient.MatchString(name)
-		if isCausedByUs && !strings.HasPrefix(name, "type:") {
+		if instantiation.MatchString(name) && isCausedByUs && !strings.HasPrefix(name, "type:") {
 			found = append(found, fmt.Sprintf("%.200s", name))
 		}
 	}
 	return found
-}
-
-// userPackage is the source of a package that uses other packages.
-type userPackage struct {
-	names   map[string]string // by import path
-	imports string
-	decls   strings.Builder
-}
-
-func (u *userPackage) qualify(pkg *types.Package) string {
-	if u.names[pkg.Path()] == "" {
-		u.names[pkg.Path()] = fmt.Sprint("p", len(u.names))
-		u.imports += fmt.Sprintf("import %s %q\n", u.names[pkg.Path()], pkg.Path())
-	}
-	return u.names[pkg.Path()]
-}
-
-// use declares a variable of each exported type, and calls each exported function and method.
-func (u *userPackage) use(pkg *types.Package) {
-	for _, name := range pkg.Scope().Names() {
-		obj := pkg.Scope().Lookup(name)
-		if !obj.Exported() {
-			continue
-		}
-		name = u.qualify(pkg) + "." + name
-		switch obj.(type) {
-		case *types.TypeName:
-			fmt.Fprintf(&u.decls, "var V%d %s\n", u.decls.Len(), name)
-			for m := range types.NewMethodSet(types.NewPointer(obj.Type())).Methods() {
-				if m.Obj().Exported() {
-					u.call("r *"+name+",", "r."+m.Obj().Name(), m.Obj().Type().(*types.Signature))
-				}
-			}
-		case *types.Func:
-			u.call("", name, obj.Type().(*types.Signature))
-		default:
-			fmt.Fprintf(&u.decls, "var V%d = %s\n", u.decls.Len(), name)
-		}
-	}
-}
-
-// call declares a function that calls fn, so that the compiler may inline it.
-func (u *userPackage) call(params, fn string, sig *types.Signature) {
-	var args []string
-	for i := range sig.Params().Len() {
-		switch typ := sig.Params().At(i).Type(); {
-		case sig.Variadic() && i == sig.Params().Len()-1:
-		case notForUsers.MatchString(types.TypeString(typ, nil)):
-			return // the variable of the receiver's type covers its signature
-		default:
-			args = append(args, fmt.Sprint("a", i))
-			params += fmt.Sprintf("a%d %s,", i, types.TypeString(typ, u.qualify))
-		}
-	}
-	fmt.Fprintf(&u.decls, "func F%d(%s) { %s(%s) }\n", u.decls.Len(), params, fn, strings.Join(args, ","))
 }

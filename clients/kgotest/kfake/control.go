@@ -103,12 +103,16 @@ func (c *Cluster) ControlKey(key int16, fn func(kmsg.Request) (kmsg.Response, er
 
 // KeepControl keeps the running control function from being removed when it handles a request, now
 // or later.
+//
+//go:noinline
 func (c *Cluster) KeepControl() {
 	c.controls.withCurrent(func(r *controlRun) { r.control.keep = true })
 }
 
 // DropControl removes the running control function when it returns, whatever it returns. It
 // overrides [Cluster.KeepControl].
+//
+//go:noinline
 func (c *Cluster) DropControl() {
 	c.controls.withCurrent(func(r *controlRun) { r.control.drop = true })
 }

@@ -29,21 +29,31 @@ type user struct {
 }
 
 // TLS makes the brokers serve TLS with this configuration.
+//
+//go:noinline
 func TLS(c *tls.Config) Opt { return optFunc(func(cfg *config) { cfg.tls = c }) }
 
 // EnableSASL requires clients to authenticate. Without it they may, and are otherwise anonymous.
 // Without [Superuser] or [User], the cluster has the SCRAM-SHA-256 superuser "admin" with the
 // password "admin".
+//
+//go:noinline
 func EnableSASL() Opt { return optFunc(func(c *config) { c.sasl = true }) }
 
 // EnableACLs denies every request that no ACL allows, except those of a [Superuser].
+//
+//go:noinline
 func EnableACLs() Opt { return optFunc(func(c *config) { c.acls = true }) }
 
 // Superuser adds a SASL user to whom ACLs do not apply. method is PLAIN, SCRAM-SHA-256 or
 // SCRAM-SHA-512. To let the user log in with several, give the option once for each.
+//
+//go:noinline
 func Superuser(method, user, pass string) Opt { return addUser(method, user, pass, true, nil) }
 
 // User is like [Superuser] for an ordinary user, and creates the user's ACLs.
+//
+//go:noinline
 func User(method, user, pass string, acls ...ACL) Opt {
 	return addUser(method, user, pass, false, acls)
 }
