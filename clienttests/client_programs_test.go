@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 func TestJava(t *testing.T)             { stories(t, javaStory(t), "lz4", "zstd") }
@@ -65,6 +67,7 @@ func need(t testing.TB, name string, args ...string) string {
 	if !allClients() {
 		t.Skipf("needs %s; set FAKEKAFKA_ALL_CLIENTS=1 to run it", name)
 	}
+	testcache.Disable(t)
 	command := strings.Join(append([]string{name}, args...), " ")
 	if path, ok := workingCommands.Load(command); ok {
 		return path.(string)

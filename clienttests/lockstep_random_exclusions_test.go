@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // An exclusion is a cause of different results that the scripts avoid. Its value is part of its row in the docs.
@@ -80,7 +82,7 @@ func clientIs(name string) func(deployment) bool {
 func (e exclusion) applies(d deployment) bool { return exclusions[e](d) }
 
 func TestExclusionsOfRandomScriptsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/reference/groups.md")
+	page, err := os.ReadFile(testcache.Input("../docs/reference/groups.md"))
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "### What can still vary")
 	section, _, _ = strings.Cut(section, "\n#")

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 func listedAPIs(t *testing.T, options ...fakekafka.Option) *kmsg.ApiVersionsResponse {
@@ -41,7 +42,7 @@ func TestFranzGoGuessesTheRelease(t *testing.T) {
 func TestListedAPIsAreThoseOfRecordedBrokers(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"3.6", "3.9", "4.0", "4.1", "4.4"} {
-		profile, err := os.ReadFile("../internal/kafka/release/profiles/" + version + ".tsv")
+		profile, err := os.ReadFile(testcache.Input("../internal/kafka/release/profiles/" + version + ".tsv"))
 		require.NoError(t, err)
 		var got []string
 		for _, api := range listedAPIs(t, fakekafka.Version(version)).ApiKeys {

@@ -35,7 +35,7 @@ var driverInterfaces = map[string]string{
 // A wrapper silently hides each interface that a new release of Go adds.
 func TestConnectorAccountsForEveryDriverInterface(t *testing.T) {
 	t.Parallel()
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	files, err := exec.Command("go", "list", "-f", `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`, "database/sql/driver").Output()
 	require.NoError(t, err)
 	var declared, known []string

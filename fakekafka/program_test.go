@@ -25,7 +25,7 @@ import (
 const echoFolder = "testdata/programs/echo"
 
 func needsGo(t *testing.T) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	t.Parallel()
 }
 
@@ -145,7 +145,7 @@ func TestProgramGetsItsSettingsAndLogsItsOutput(t *testing.T) {
 }
 
 func TestOnlyEnvOverridesTheAddress(t *testing.T) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	const variable = "KAFKA_BOOTSTRAP_SERVERS"
 	t.Setenv(variable, "inherited")
 	echo := fk.Build(t, echoFolder)
@@ -154,7 +154,7 @@ func TestOnlyEnvOverridesTheAddress(t *testing.T) {
 }
 
 func TestBuildIgnoresTheSettingsOfOneTest(t *testing.T) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	t.Chdir(t.TempDir())
 	t.Setenv("GOFLAGS", "-unknown")
 	assert.Equal(t, "hello", outputOf(t, fk.Build(t, echoFolder).Command("hello")))

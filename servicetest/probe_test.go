@@ -12,7 +12,7 @@ import (
 
 // Otherwise a first build would make the program look so expensive that its subtests run in turn.
 func TestCompilerIsNoChildOfTheService(t *testing.T) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	dir, err := filepath.Abs("../fakekafka/testdata/programs/echo")
 	require.NoError(t, err)
 	before := childrensCPU()

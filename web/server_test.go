@@ -126,7 +126,7 @@ func TestFaultCheckCoversTheRulesOfItsScope(t *testing.T) {
 
 func TestLibraryDoesNotLinkTheServer(t *testing.T) {
 	t.Parallel()
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	deps, err := exec.Command("go", "list", "-deps", "../fakekafka").Output()
 	require.NoError(t, err)
 	require.Contains(t, string(deps), "fakekafka/groups\n")

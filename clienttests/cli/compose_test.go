@@ -108,7 +108,7 @@ func TestComposeFiles(t *testing.T) {
 
 func TestComposeWithMutualTLS(t *testing.T) {
 	t.Parallel()
-	dir, err := filepath.Abs(stores)
+	dir, err := filepath.Abs(stores())
 	require.NoError(t, err)
 	for _, name := range []string{"apache-mtls", "redpanda-mtls"} {
 		args := []string{"-compose", composeDir(name), "-http", "off", "-port", "0", "-data-dir", t.TempDir()}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 func TestTopicForms(t *testing.T) {
@@ -64,7 +66,7 @@ func TestConflictingAddressesAreReported(t *testing.T) {
 
 func TestReferenceListsEveryFlag(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/reference/cli.md")
+	page, err := os.ReadFile(testcache.Input("../../docs/reference/cli.md"))
 	require.NoError(t, err)
 	inHelp := func(args ...string) (all []string) {
 		help, err := command(t, nil, append(args, "-help")...).CombinedOutput()
@@ -108,7 +110,7 @@ func TestReferenceListsEveryDiagnosis(t *testing.T) {
 	t.Parallel()
 	// names returns the submatches of pattern between the marker and the next empty line of a file.
 	names := func(file, marker, pattern string) (all []string) {
-		text, err := os.ReadFile(file)
+		text, err := os.ReadFile(testcache.Input(file))
 		require.NoError(t, err)
 		_, rest, _ := strings.Cut(string(text), marker)
 		paragraph, _, _ := strings.Cut(rest, "\n\n")

@@ -18,19 +18,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
-// stores holds files from keytool and openssl.
-const stores = "../../internal/security/keystore/testdata/"
+// stores returns a folder with files from keytool and openssl.
+func stores() string { return testcache.Input("../../internal/security/keystore/testdata/") }
 
 // trustingTestCA returns a client configuration with the certificates of the given users.
 func trustingTestCA(t *testing.T, users ...string) *tls.Config {
-	ca, err := os.ReadFile(stores + "ca.pem")
+	ca, err := os.ReadFile(stores() + "ca.pem")
 	require.NoError(t, err)
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
 	config.RootCAs.AppendCertsFromPEM(ca)
 	for _, user := range users {
-		cert, err := tls.LoadX509KeyPair(stores+user+".pem", stores+user+".key")
+		cert, err := tls.LoadX509KeyPair(stores()+user+".pem", stores()+user+".key")
 		require.NoError(t, err)
 		config.Certificates = append(config.Certificates, cert)
 	}
@@ -46,7 +48,7 @@ func TestPropertiesWithStoresAndJAASFile(t *testing.T) {
 	file := writeFile(t, "server.properties", `==========
 		listeners=SASL_SSL://127.0.0.1:0
 		sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512
-		ssl.keystore.location=`+stores+`old.keystore.jks
+		ssl.keystore.location=`+stores()+`old.keystore.jks
 		ssl.keystore.password=store-secret
 		ssl.key.password=key-secret
 		authorizer.class.name=kafka.security.auth.SimpleAclAuthorizer
@@ -71,7 +73,7 @@ func TestMutualTLSFromBitnamiVariables(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "certs"), 0o700))
 	for _, name := range []string{".keystore.jks", ".truststore.jks"} {
-		data, err := os.ReadFile(stores + "broker" + name)
+		data, err := os.ReadFile(stores() + "broker" + name)
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "certs", "kafka"+name), data, 0o600))
 	}
@@ -87,8 +89,8 @@ func TestMutualTLSFromBitnamiVariables(t *testing.T) {
 func TestEachListenerServesItsOwnStore(t *testing.T) {
 	t.Parallel()
 	p := start(t, "-config", "listeners=A://127.0.0.1:0,B://127.0.0.1:0", "-config", "listener.security.protocol.map=A:SSL,B:SSL",
-		"-config", "ssl.keystore.location="+stores+"openssl.p12", "-config", "ssl.keystore.password=store-secret",
-		"-config", "listener.name.b.ssl.keystore.location="+stores+"alice.p12")
+		"-config", "ssl.keystore.location="+stores()+"openssl.p12", "-config", "ssl.keystore.password=store-secret",
+		"-config", "listener.name.b.ssl.keystore.location="+stores()+"alice.p12")
 	for _, want := range []string{"broker", "alice"} {
 		line, err := p.stdout.ReadString('\n')
 		require.NoError(t, err)
@@ -107,7 +109,7 @@ func TestMissingKeyStore(t *testing.T) {
 	fails(t, 2, "/missing.jks is not mounted", "-compose", compose)
 	fails(t, 2, "add -config ssl.keystore.location=", "-compose", compose)
 	start(t, "-compose", compose, "-config", "ssl.keystore.location=")
-	p := start(t, "-config-file", file, "-tls-cert", stores+"broker.pem", "-tls-key", stores+"broker.key")
+	p := start(t, "-config-file", file, "-tls-cert", stores()+"broker.pem", "-tls-key", stores()+"broker.key")
 	p.metadata(kgo.DialTLSConfig(trustingTestCA(t)))
 }
 
@@ -150,7 +152,7 @@ func TestFlagsOverrideImageVariables(t *testing.T) {
 	with(hostName).roundTrip()
 	with(hostName, "-user", "app:new").roundTrip(login("new"))
 	with(hostName, "-user", "app:new", "-listener", "OWN://127.0.0.1:0").roundTrip(login("new"))
-	with("KAFKA_CFG_NUM_PARTITIONS=3", "-tls-cert", stores+"broker.pem", "-tls-key", stores+"broker.key").roundTrip(kgo.DialTLSConfig(trustingTestCA(t)))
+	with("KAFKA_CFG_NUM_PARTITIONS=3", "-tls-cert", stores()+"broker.pem", "-tls-key", stores()+"broker.key").roundTrip(kgo.DialTLSConfig(trustingTestCA(t)))
 	jaas := writeFile(t, "jaas.conf", `KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_app="old" user_b="b"; };`)
 	with(onSASL+"KAFKA_OPTS=-Djava.security.auth.login.config="+jaas, "-user", "app:new").roundTrip(login("new"))
 	with(onSASL + "KAFKA_CLIENT_USERS=app|KAFKA_CLIENT_PASSWORDS=two words").roundTrip(login("two words"))

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // workerSettings has the required settings, and the replication factors for a single broker. The
@@ -39,6 +41,7 @@ scheduled.rebalance.max.delay.ms=5000
 
 // download returns the class path of Connect.
 func download(t *testing.T) string {
+	testcache.Disable(t)
 	lib := t.TempDir()
 	out, err := exec.CommandContext(t.Context(), "mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory="+lib).CombinedOutput()
 	require.NoError(t, err, "%s", out)

@@ -176,7 +176,7 @@ func install(t *testing.T, module, section string) string {
 }
 
 func goCommand(t *testing.T, dir string, args ...string) []byte {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir, cmd.Stderr = dir, new(bytes.Buffer)
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")

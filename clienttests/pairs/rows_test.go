@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // variants maps a control to the row that covers it. Both reach the broker in the same way.
@@ -74,7 +76,7 @@ func TestEveryControlHasARow(t *testing.T) {
 
 // exportedMethods returns TYPE.METHOD for each exported method of package fakekafka.
 func exportedMethods(t *testing.T) (names []string) {
-	files, err := filepath.Glob("../../fakekafka/*.go")
+	files, err := filepath.Glob(testcache.Input("../../fakekafka") + "/*.go")
 	require.NoError(t, err)
 	for _, path := range slices.DeleteFunc(files, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)

@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
@@ -64,6 +65,7 @@ type python struct {
 }
 
 func startPython(t *testing.T) python {
+	testcache.Disable(t)
 	packages, err := pythonPackages()
 	require.NoError(t, err)
 	cmd := exec.CommandContext(t.Context(), "python3", "python/serializers.py")

@@ -19,6 +19,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/datadir/repair"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 var repairSeeds = flag.Uint64("repair-seeds", 20, "the number of directories that TestRepairedDirectoryServes damages")
@@ -145,7 +146,7 @@ func TestRepairedDirectoryServes(t *testing.T) {
 	for seed := range *repairSeeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
-			dir := snapshot(t, []string{"testdata/v1", "../../internal/broker/testdata/share/v1"}[seed%2])
+			dir := snapshot(t, []string{"testdata/v1", testcache.Input("../../internal/broker/testdata/share/v1")}[seed%2])
 			catalog := filepath.Join(dir, "catalog")
 			files := append(must(filepath.Glob(filepath.Join(dir, "logs", "*", "*"))), catalog, catalog)
 			for _, i := range rng.Perm(len(files))[:1+rng.IntN(3)] {

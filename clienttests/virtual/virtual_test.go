@@ -19,10 +19,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // build runs go build or go test -c, and returns the path of the binary.
 func build(t *testing.T, cgo string, args ...string) string {
+	testcache.Disable(t)
 	binary := filepath.Join(t.TempDir(), "program")
 	cmd := exec.CommandContext(t.Context(), "go", slices.Insert(args, 1, "-ldflags=-s -w", "-o", binary)...)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED="+cgo)

@@ -17,6 +17,8 @@ import (
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 var screenshots = flag.String("screenshots", "", "save screenshots in this directory")
@@ -51,6 +53,7 @@ type tab struct {
 // open opens a tab. An exception or a violation of the content security policy fails the test.
 func open(t *testing.T, url string) *tab {
 	t.Helper()
+	testcache.Disable(t)
 	if browserPath() == "" {
 		t.Skip("Chromium is not installed")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 var (
@@ -39,6 +40,7 @@ func TestCommandWorkers(t *testing.T) {
 	if os.Getenv("FAKEKAFKA_ALL_CLIENTS") == "" {
 		t.Skip("needs Python, Node, Java and Maven; set FAKEKAFKA_ALL_CLIENTS=1 to run it")
 	}
+	testcache.Disable(t)
 	path := binary.Path(t)
 
 	var languages sync.WaitGroup

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 const (
@@ -68,6 +69,7 @@ func TestFrameworks(t *testing.T) {
 
 // prepare installs a copy of the worker and returns its directory.
 func (f framework) prepare(t *testing.T) string {
+	testcache.Disable(t)
 	root := t.TempDir()
 	dir := filepath.Join(root, f.name)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(f.name)))

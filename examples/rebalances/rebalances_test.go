@@ -15,6 +15,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 const (
@@ -68,7 +69,7 @@ func TestATenthWorkerJoins(t *testing.T) {
 	}
 	t.Log("\n" + table)
 
-	page, err := os.ReadFile("../../docs/rebalances.md")
+	page, err := os.ReadFile(testcache.Input("../../docs/rebalances.md"))
 	require.NoError(t, err)
 	if !strings.Contains(string(page), "\n\n"+table+"\n") {
 		t.Error("docs/rebalances.md does not show this table")

@@ -10,12 +10,14 @@ import (
 	"github.com/fakekafka/fakekafka/examples/workers"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 func TestPythonWorker(t *testing.T) {
 	if os.Getenv("FAKEKAFKA_ALL_CLIENTS") == "" {
 		t.Skip("needs python3; set FAKEKAFKA_ALL_CLIENTS=1 to run it")
 	}
+	testcache.Disable(t)
 	t.Parallel()
 	lib := t.TempDir()
 	install := exec.CommandContext(t.Context(), "python3", "-m", "pip", "install", "-q", "--target", lib, "-r", "python/requirements.txt")

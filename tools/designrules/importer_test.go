@@ -30,7 +30,7 @@ var (
 
 func goCommand(t *testing.T, args ...string) string {
 	t.Helper()
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	cmd := exec.Command("go", args...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 const checkout = "../.."
@@ -15,6 +17,7 @@ var update = flag.Bool("update", false, "rewrite the license files in "+pythonDi
 
 // A wheel can only take license files from its project's directory, so they are committed there.
 func TestLicenseFilesAreCurrent(t *testing.T) {
+	binary.UseGo(t)
 	license, err := os.ReadFile(filepath.Join(checkout, "LICENSE"))
 	if err != nil {
 		t.Fatal(err)

@@ -50,7 +50,7 @@ func TestFindCheckout(t *testing.T) {
 
 // tryLaunch builds and runs a command with this source, which must leave no temporary file.
 func tryLaunch(t *testing.T, source string, args ...string) (status int, stdout, stderr string) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	checkout, temporary := filepath.Join(t.TempDir(), "fake kafka"), t.TempDir()
 	writeCheckout(t, checkout, source)
 	t.Setenv("GOPROXY", "off")

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 const (
@@ -24,6 +26,7 @@ const (
 )
 
 func TestKfakePassesOurBehaviorSuite(t *testing.T) {
+	binary.UseGo(t)
 	t.Parallel()
 	suite, err := os.ReadFile(filepath.Join(ourKfakeDir, "behavior_test.go"))
 	if err != nil || bytes.Count(suite, []byte(ourKfake)) != 1 {
@@ -43,6 +46,7 @@ func TestKfakePassesOurBehaviorSuite(t *testing.T) {
 }
 
 func TestKfakeHasTheSameAPI(t *testing.T) {
+	binary.UseGo(t)
 	t.Parallel()
 	dir, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.Dir}}", realKfake).Output()
 	if err != nil {

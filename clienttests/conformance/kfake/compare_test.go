@@ -27,6 +27,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	ours "github.com/fakekafka/fakekafka/clients/kgotest/kfake"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // setup describes a cluster of one broker that has the topic "t" with one partition.
@@ -203,7 +204,7 @@ func compare(t *testing.T, name string, s setup, scenario func(*cluster)) {
 
 func TestKnownDifferencesAreDocumented(t *testing.T) {
 	t.Parallel()
-	doc, err := os.ReadFile("../../../docs/migrating.md")
+	doc, err := os.ReadFile(testcache.Input("../../../docs/migrating.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

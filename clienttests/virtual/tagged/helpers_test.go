@@ -23,6 +23,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -117,6 +118,7 @@ func serve(*testing.T) {
 
 // startRedis returns the address of a new Redis server.
 func startRedis(t *testing.T) string {
+	testcache.Disable(t)
 	defer faketime.Pace(time.Minute, nil)()
 	l, err := net.Listen("tcp", "127.0.0.2:0") // no other test can take the port on this address
 	require.NoError(t, err)

@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 var virtualTime = flag.Bool("virtual-time", false, "build the services with the tag faketime")
@@ -60,6 +62,7 @@ func TestBugs(t *testing.T) {
 
 // build returns the test binary of a service with the bug.
 func (b bug) build(t *testing.T, service string) string {
+	testcache.Disable(t)
 	dir, original := t.TempDir(), filepath.Join(service, "service.go")
 	mutant, overlay, binary := filepath.Join(dir, "service.go"), filepath.Join(dir, "overlay.json"), filepath.Join(dir, "test.exe")
 	source, err := os.ReadFile(original)

@@ -50,7 +50,7 @@ func TestLabelSurvivesTheApplicationsOwnLabels(t *testing.T) {
 }
 
 func TestEveryStandardPackageIsKnown(t *testing.T) {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	packages, err := exec.Command("go", "list", "std").Output()
 	require.NoError(t, err)
 	for name := range strings.FieldsSeq(string(packages)) {

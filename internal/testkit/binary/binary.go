@@ -10,17 +10,21 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/run/gobuild"
+	"github.com/fakekafka/fakekafka/internal/testkit/testcache"
 )
 
 // packageDir is the directory of the package under test.
 var packageDir = gobuild.Abs(".")
 
 var find = sync.OnceValues(func() (string, error) {
+	testcache.Input("testdata") // the command may read it
 	if path := os.Getenv("FAKEKAFKA_BIN"); path != "" {
 		if !filepath.IsAbs(path) {
 			return "", fmt.Errorf("FAKEKAFKA_BIN must be an absolute path, not %q", path)
 		}
-		return path, dependOn(path)
+		testcache.Stat(path)
+		_, err := os.Stat(path)
+		return path, err
 	}
 	for dir := packageDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		command := filepath.Join(dir, "cmd", "fakekafka")
@@ -34,8 +38,8 @@ var find = sync.OnceValues(func() (string, error) {
 // Path returns the path of the command: FAKEKAFKA_BIN if that is set, and otherwise a file in Go's
 // build cache, which all test processes share. The caller must not modify the file.
 //
-// A change to the command invalidates the caller's cached test result. There is no form for
-// TestMain, because go test records a test's inputs only during m.Run.
+// A change to the command or to the caller's testdata invalidates its cached test result. There is no
+// form for TestMain, because go test records a test's inputs only during m.Run.
 func Path(tb testing.TB) string {
 	tb.Helper()
 	path, err := find()
@@ -59,22 +63,10 @@ func build(dir string) (string, error) {
 		return "", err
 	}
 	for file := range strings.Lines(files) {
-		if err := dependOn(strings.TrimSpace(file)); err != nil {
-			return "", err
+		if file = strings.TrimSpace(file); file != "" {
+			testcache.Stat(file)
 		}
 	}
 	executable, err := gobuild.Build(dir)
 	return executable.Path, err
-}
-
-// dependOn makes file an input of the cached test result. The go command ignores a path that does
-// not begin with the tested module's directory, so the path goes through that directory uncleaned.
-func dependOn(file string) error {
-	if rel, err := filepath.Rel(packageDir, file); err == nil {
-		if _, err := os.Stat(packageDir + string(filepath.Separator) + rel); err == nil {
-			return nil
-		}
-	}
-	_, err := os.Stat(file) // on another volume, or packageDir contains a symbolic link
-	return err
 }

@@ -16,7 +16,7 @@ import (
 // the command's output.
 func TestPathInNestedModule(t *testing.T) {
 	long.Only(t)
-	SkipWithoutGo(t)
+	UseGo(t)
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	require.NoError(t, err)
 	write := func(name, text string) {

@@ -145,7 +145,7 @@ type repository struct {
 }
 
 func newRepository(t *testing.T, moduleFolder string, files tree) repository {
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	useProxy(t)
 	top := filepath.Join(t.TempDir(), "my project")
 	stubCheckout(t).write(t, filepath.Join(top, submodule))

@@ -30,7 +30,7 @@ func TestProgramTestIsFormatted(t *testing.T) {
 // The program's folder does not exist, so a test that does not skip fails at its Build.
 func TestProgramTestSkipsUntilItIsFilledIn(t *testing.T) {
 	long.Only(t)
-	binary.SkipWithoutGo(t)
+	binary.UseGo(t)
 	const instruction = "then set programGetsAddress to true"
 	names := []string{`programGroup = ""`, `programGroup = "g"`, `programIn    = ""`, `programIn = "in"`}
 	out := []string{`programOut   = ""`, `programOut = "out"`}
