@@ -67,7 +67,7 @@ func need(t testing.TB, name string, args ...string) string {
 	if !allClients() {
 		t.Skipf("needs %s; set FAKEKAFKA_ALL_CLIENTS=1 to run it", name)
 	}
-	testcache.Disable(t)
+	testcache.UseToolchains(t)
 	command := strings.Join(append([]string{name}, args...), " ")
 	if path, ok := workingCommands.Load(command); ok {
 		return path.(string)
@@ -108,6 +108,7 @@ func prepared(t testing.TB, name string, command ...string) string {
 	}))
 	parent := filepath.Join(cache, "fakekafka-clienttests")
 	ready := filepath.Join(parent, fmt.Sprintf("%s-%x", name, sum.Sum(nil)[:8]))
+	testcache.Stat(ready)
 	if _, err := os.Stat(ready); err == nil {
 		return ready
 	}

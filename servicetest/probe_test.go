@@ -13,7 +13,7 @@ import (
 // Otherwise a first build would make the program look so expensive that its subtests run in turn.
 func TestCompilerIsNoChildOfTheService(t *testing.T) {
 	binary.UseGo(t)
-	dir, err := filepath.Abs("../fakekafka/testdata/programs/echo")
+	dir, err := filepath.Abs("../internal/run/gobuild/testdata/programs/echo")
 	require.NoError(t, err)
 	before := childrensCPU()
 	_, compilerBefore := gobuild.Spent()

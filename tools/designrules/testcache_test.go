@@ -22,7 +22,7 @@ var (
 	// systemPrograms count as part of the operating system. The last two are never started.
 	systemPrograms = []string{"sh", "/bin/sh", "bash", "cmd", "mkfifo", "sleep", "true", "worker", "fakekafka-no-such-program"}
 	// disablers keep go test from caching the results of a package.
-	disablers = []string{"testcache.Disable", "binary.UseGo", "UseGo", "fakekafka.Build", "fk.Build"}
+	disablers = []string{"testcache.Disable", "testcache.UseToolchains", "binary.UseGo", "UseGo", "fakekafka.Build", "fk.Build"}
 	// programArgument has the position of the program among the arguments of each call that starts one.
 	programArgument = map[string]int{"exec.Command": 0, "exec.CommandContext": 1}
 )

@@ -26,6 +26,16 @@ func Disable(tb testing.TB) {
 	}
 }
 
+// UseToolchains is for a test whose Java, Python or Node packages are installed once, in the user's cache.
+// Its result is reused only if FAKEKAFKA_TOOLCHAINS has the versions of those toolchains, as in .ci/run.
+// Go sees that variable.
+func UseToolchains(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("FAKEKAFKA_TOOLCHAINS") == "" {
+		Disable(tb)
+	}
+}
+
 // Input returns path, and makes the package's tests run again after a change to that file, or below
 // that directory. The path need not exist.
 func Input(path string) string {

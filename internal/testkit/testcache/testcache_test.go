@@ -18,6 +18,7 @@ const fixture = `package a
 import ("testing"; "github.com/fakekafka/fakekafka/internal/testkit/testcache")
 func TestPlain(*testing.T) {}
 func TestInput(*testing.T) { testcache.Input("../docs"); testcache.Input("../later") }
+func TestToolchains(t *testing.T) { testcache.UseToolchains(t) }
 func TestDisable(t *testing.T) { testcache.Disable(t); testcache.Disable(t) }`
 
 func TestWhatIsCached(t *testing.T) {
@@ -37,13 +38,14 @@ func TestWhatIsCached(t *testing.T) {
 	write("nested/a_test.go", fixture)
 	write("go.work", fmt.Sprintf("go 1.27.0\nuse ./nested\nuse %q\n", checkout))
 	t.Setenv("GOWORK", filepath.Join(root, "go.work"))
+	t.Setenv("FAKEKAFKA_TOOLCHAINS", "")
 	isCached := func(test string) bool {
 		out, err := exec.Command("go", "-C", filepath.Join(root, "nested"), "test", "-vet=off", "-run", test, ".").CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		return strings.Contains(string(out), "(cached)")
 	}
 
-	for test, want := range map[string]bool{"Plain": true, "Input": true, "Disable": false} {
+	for test, want := range map[string]bool{"Plain": true, "Input": true, "Disable": false, "Toolchains": false} {
 		require.False(t, isCached(test), "the first run of %s", test)
 		require.Equal(t, want, isCached(test), "the second run of %s", test)
 	}
@@ -53,4 +55,9 @@ func TestWhatIsCached(t *testing.T) {
 	}
 	write("other", "")
 	require.True(t, isCached("Input"), "after a change to another file")
+	for _, versions := range []string{"Java 25", "Java 26"} {
+		t.Setenv("FAKEKAFKA_TOOLCHAINS", versions)
+		require.False(t, isCached("Toolchains"), "the first run with %s", versions)
+		require.True(t, isCached("Toolchains"), "the second run with %s", versions)
+	}
 }

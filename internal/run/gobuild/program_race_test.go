@@ -1,6 +1,6 @@
 //go:build race && unix
 
-package fakekafka_test
+package gobuild_test
 
 import (
 	"io"

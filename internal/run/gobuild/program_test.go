@@ -1,6 +1,6 @@
 //go:build !faketime
 
-package fakekafka_test
+package gobuild_test
 
 import (
 	"context"
@@ -21,6 +21,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
+
+// These tests of fakekafka.Build are not in its package, because go test never caches a package that calls it.
 
 const echoFolder = "testdata/programs/echo"
 
@@ -95,7 +97,7 @@ func TestBuildErrors(t *testing.T) {
 		dir + "/empty":          "no Go files",
 		dir + "/absent":         "absent does not exist; pass the package's folder",
 		dir + "/broken/main.go": "is a file; pass the folder of its package",
-		"./cmd/fakekafka":       `did you mean "../cmd/fakekafka"?`,
+		"./cmd/fakekafka":       `did you mean "../../../cmd/fakekafka"?`,
 		"":                      "the path is empty",
 	} {
 		for range 2 { // every test that needs the program fails
@@ -169,6 +171,15 @@ func TestLogOfAProgramIsLimited(t *testing.T) {
 	assert.True(t, strings.HasSuffix(log, "\nworker: … the log omits the output beyond 1 MiB\n"))
 }
 
+// waitError returns the error text of a wait whose condition does not hold.
+func waitError(t *testing.T, wait func(context.Context) error) string {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	err := wait(ctx)
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+	return err.Error()
+}
+
 func TestUnconnectedProgramExplainsItself(t *testing.T) {
 	needsGo(t)
 	const output = "dial tcp kafka:9092: no such host"
@@ -187,13 +198,13 @@ func TestUnconnectedProgramExplainsItself(t *testing.T) {
 			}
 			k.Topic("orders").Produce(fk.V("a"))
 			texts := []string{
-				timeoutMessage(t, k.Group("g").Fetching),
-				timeoutMessage(t, func(ctx context.Context) error { return k.Topic("orders").Has(ctx, fk.InOrder(fk.V("a"), fk.V("b"))) }),
+				waitError(t, k.Group("g").Fetching),
+				waitError(t, func(ctx context.Context) error { return k.Topic("orders").Has(ctx, fk.InOrder(fk.V("a"), fk.V("b"))) }),
 			}
 			if end == "fail" {
 				texts = append(texts, tb.End())
 			} else {
-				texts = append(texts, timeoutMessage(t, k.Idle))
+				texts = append(texts, waitError(t, k.Idle))
 			}
 			for _, text := range texts {
 				assert.Contains(t, text, output)
