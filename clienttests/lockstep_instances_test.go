@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 )
 
 // In these cells, a name stands for an instance: a supervised process whose clients keep their
@@ -202,6 +203,7 @@ func TestLockstepMatrixInstances(t *testing.T) {
 }
 
 func TestLockstepMatrixInstancesJava(t *testing.T) {
+	soak.Only(t)
 	embeddedOnly(t)
 	playInstances(t, javaMatrixClients(startJVM(t)), "loopback", max(*lockstepRuns*2/5, 2), 6)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 )
 
 var lockstepRuns = flag.Int("lockstep-runs", 2, "runs of each cell of the lockstep matrix; Java gets a fifth, or two fifths with instances, and at least 2")
@@ -308,6 +309,7 @@ func TestLockstepMatrixResumeAfterExpiry(t *testing.T) {
 }
 
 func TestLockstepMatrixJava(t *testing.T) {
+	soak.Only(t)
 	embeddedOnly(t)
 	m := newMatrix(4)
 	for _, client := range javaMatrixClients(startJVM(t)) {

@@ -22,7 +22,7 @@ import (
 
 var (
 	firstScript  = flag.Int("lockstep-seed", 1, "the seed of the first random script")
-	scriptCount  = flag.Int("lockstep-scripts", 80, "the number of random scripts for the Go clients, or for each native client")
+	scriptCount  = flag.Int("lockstep-scripts", 20, "the number of random scripts for the Go clients, or for each native client")
 	runsOfScript = flag.Int("lockstep-script-runs", 2, "the runs of each random script; the first has no delays")
 	longestDelay = flag.Duration("lockstep-delay", time.Second, "the longest random delay of a client; a native client gets a fifth")
 	nativeNames  = flag.String("lockstep-natives", "", "play the random scripts in real time, with these clients: librdkafka,Java")

@@ -87,9 +87,10 @@ func TestShortcutsChangeNoCallback(t *testing.T) {
 }
 
 func TestShortcutsChangeNoCallbackInJava(t *testing.T) {
-	if *allCallbacks { // otherwise there is nothing to run, and CI forbids a skip
-		compareCallbacks(t, javaStoryClients(startJVM(t)), 18)
+	if !*allCallbacks {
+		t.Skip("it runs in .ci/soak; pass -all-callbacks to run it")
 	}
+	compareCallbacks(t, javaStoryClients(startJVM(t)), 18)
 }
 
 // compareCallbacks plays each story with each client, in at most maxClusters clusters at a time.

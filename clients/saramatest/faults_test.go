@@ -16,9 +16,10 @@ func TestFaults(t *testing.T) {
 		Scenarios: "^(outage|no leader|no coordinator)/(idle|busy) member/", Phase: true,
 	}}}
 	client(nil).TestFaults(t, matrix)
-	if adaptertest.AllFaults() {
-		t.Run("Return.Errors", func(t *testing.T) {
-			client(func(config *sarama.Config) { config.Consumer.Return.Errors = true }).TestFaults(t, matrix)
-		})
-	}
+	t.Run("Return.Errors", func(t *testing.T) {
+		if !adaptertest.AllFaults() {
+			t.Skip("it runs in .ci/soak; pass -allfaults to run it")
+		}
+		client(func(config *sarama.Config) { config.Consumer.Return.Errors = true }).TestFaults(t, matrix)
+	})
 }

@@ -25,8 +25,8 @@ import (
 
 var (
 	first   = flag.Int("first", 1, "the seed of the first design")
-	correct = flag.Int("correct", 24, "the number of correct designs")
-	lossy   = flag.Int("lossy", 12, "the number of lossy designs")
+	correct = flag.Int("correct", 4, "the number of correct designs")
+	lossy   = flag.Int("lossy", 3, "the number of lossy designs")
 )
 
 // A design runs in a child process, which has its seed in this variable. A child may fail, and
@@ -84,7 +84,7 @@ func TestLossyDesigns(t *testing.T) {
 }
 
 func TestFullyCheckedBatches(t *testing.T) {
-	runAll(t, drawBatcher, (*correct+11)/12, "Faults", func(t *testing.T, output string, err error) {
+	runAll(t, drawBatcher, share(*correct, 12, 1), "Faults", func(t *testing.T, output string, err error) {
 		assert.NoError(t, err, output)
 		assert.Contains(t, output, "--- PASS: TestFullyCheckedBatches/Faults")
 	})
@@ -93,11 +93,15 @@ func TestFullyCheckedBatches(t *testing.T) {
 // The order of the partitions in a request of franz-go is random, and must not decide the verdict.
 func TestPartlyCheckedBatches(t *testing.T) {
 	draw := func(seed int) design { return drawBatcher(seed).with([]loss{checksFirst, checksLast}[seed%2]) }
-	runAll(t, draw, (*lossy+2)/3, "Faults", func(t *testing.T, output string, err error) {
+	runAll(t, draw, share(*lossy, 3, 2), "Faults", func(t *testing.T, output string, err error) {
 		assert.Error(t, err)
 		assert.Contains(t, output, "committed past it")
 	})
 }
+
+// share returns one in every n of the designs that a flag asks for. If the flag allows it, that is at least
+// one design for each variant.
+func share(designs, n, variants int) int { return max((designs+n-1)/n, min(designs, variants)) }
 
 // runAll passes the output of each child to check. A child runs the subtests of one design that match a pattern.
 func runAll(t *testing.T, draw func(seed int) design, count int, subtests string, check func(t *testing.T, output string, err error)) {

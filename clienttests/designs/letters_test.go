@@ -66,7 +66,7 @@ func (form letterForm) of(input []byte) []byte {
 }
 
 func TestFormsOfDeadLetters(t *testing.T) {
-	runAll(t, drawParker, (*correct+7)/8, "(Backlog|BrokenWrites|Faults|OddInput)", func(t *testing.T, output string, err error) {
+	runAll(t, drawParker, share(*correct, 8, 3), "(Backlog|BrokenWrites|Faults|OddInput)", func(t *testing.T, output string, err error) {
 		assert.NoError(t, err, output)
 		assert.NotContains(t, output, "cannot check the dead letters")
 	})
@@ -80,7 +80,7 @@ func TestLostDeadLetters(t *testing.T) {
 		}
 		return d.with(dropsLetter)
 	}
-	runAll(t, draw, (*lossy+3)/4, "Faults", func(t *testing.T, output string, err error) {
+	runAll(t, draw, share(*lossy, 4, 3), "Faults", func(t *testing.T, output string, err error) {
 		assert.Error(t, err)
 		assert.Regexp(t, `has no dead letter; instance "a" committed past it`, output)
 	})

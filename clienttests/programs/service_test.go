@@ -4,15 +4,14 @@ package programs
 
 import (
 	"fmt"
+	"go/build"
 	"os"
 	"os/exec"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/run/gobuild"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -76,13 +75,16 @@ func TestService(t *testing.T) {
 func TestReportOnAProgram(t *testing.T) {
 	t.Parallel()
 	for name, c := range serviceCases {
-		if c.needsRace && !slices.Contains(gobuild.TestFlags(), "-race=true") {
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestService$/^"+c.subtests+"$")
 			cmd.Env = append(cmd.Environ(), caseVariable+"="+name)
+			if c.needsRace {
+				if !build.Default.CgoEnabled {
+					t.Skip("needs cgo for the race detector")
+				}
+				cmd.Env = append(cmd.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -race") // for the child's Build
+			}
 			out, err := cmd.CombinedOutput()
 			require.Error(t, err, "%s", out)
 			for _, want := range c.want {

@@ -20,6 +20,7 @@ import (
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -200,12 +201,12 @@ const (
 var churnRuns = []run{
 	{name: "a timeout, a circuit breaker and limited retries", only: "Churn", not: `risk:`,
 		change: worker{calls: true, transport: plainTransport(0), callTimeout: 10 * time.Second, breaker: time.Minute, retries: 3}.skipping()},
-	{name: "long churn, with TLS, brokers and a data directory", only: long, relay: relay{hasInvalid: true, adapter: true},
+	{name: "long churn, with TLS, brokers and a data directory", only: long, inSoak: true, relay: relay{hasInvalid: true, adapter: true},
 		change: func(t *testing.T, s *servicetest.Service) {
 			churnWithTLS(t, s)
 			s.Skip = []string{"Trickle"} // the adapter's short heartbeats make idle time expensive
 		}, want: []string{`PASS: TestWholeService/LongChurn`}},
-	{name: "pools", only: long, change: worker{onRevoke: growPools}.skipping(onlyDeployments...)},
+	{name: "pools", only: long, inSoak: true, change: worker{onRevoke: growPools}.skipping(onlyDeployments...)},
 	{name: "a goroutine for each key", only: long, want: []string{`risk: .*may leak goroutines.* new keys`},
 		change: func(t *testing.T, s *servicetest.Service) {
 			worker{perKey: true}.skipping(append(onlyDeployments, "ScaleOut", "Trickle")...)(t, s)
@@ -302,6 +303,7 @@ func TestChurnInvariants(t *testing.T) {
 var churnSeeds = flag.Uint64("churn-seeds", 1, "the number of seeds in TestChurnOfCorrectRelays")
 
 func TestChurnOfCorrectRelays(t *testing.T) {
+	soak.Only(t)
 	if !faketime.Enabled {
 		t.Skip("it needs virtual time: CGO_ENABLED=0 go test -tags long,faketime")
 	}

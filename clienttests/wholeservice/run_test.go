@@ -23,6 +23,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -40,6 +41,7 @@ type run struct {
 	short  bool   // it runs with -short, and skips does not count what that leaves out
 	bugs   int    // if it has several
 	env    string // a variable for the child; may be empty
+	inSoak bool   // only .ci/soak runs it
 	// inRealTime makes the run part of the test without the tag faketime, and of no other.
 	inRealTime bool
 }
@@ -341,6 +343,9 @@ func (r run) command(t *testing.T, flags ...string) *exec.Cmd {
 }
 
 func (r run) check(t *testing.T) {
+	if r.inSoak {
+		soak.Only(t)
+	}
 	output, err := r.command(t, "-test.v").CombinedOutput()
 	out := string(output)
 	t.Log(out)

@@ -47,6 +47,9 @@ func TestCommandWorkers(t *testing.T) {
 	defer languages.Wait()
 	for name, prepare := range map[string]func(*testing.T, string) example{"python": python, "node": node, "java": java} {
 		runAside(t, &languages, name, func(t *testing.T) {
+			if chosen := os.Getenv("FAKEKAFKA_WORKER_LANGUAGE"); chosen != "" && chosen != name {
+				t.Skip("it runs in .ci/soak, and for other commits; FAKEKAFKA_WORKER_LANGUAGE names another language")
+			}
 			dir := t.TempDir()
 			require.NoError(t, os.CopyFS(dir, os.DirFS(".")))
 			e := prepare(t, filepath.Join(dir, name))

@@ -23,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 )
 
 // A service runs one incarnation on the database at a URL.
@@ -112,6 +113,7 @@ func TestBuggyWorkers(t *testing.T) {
 }
 
 func TestCorrectWorkers(t *testing.T) {
+	soak.Only(t)
 	for name, run := range map[string]service{
 		"Connector": withConnector(sqlService.oneTransaction, sqlService.produceThenDelete),
 		"Proxy":     withProxy(pgxService.oneTransaction),

@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -21,6 +22,7 @@ import (
 var schema string
 
 func TestCorrectWorkers(t *testing.T) {
+	soak.Only(t)
 	isInvalid := func(i int) bool { return i%10 == 2 }
 	account := func(i int) string { return fmt.Sprint("a-", i%7) }
 	note := func(i int) string { return []string{"rent", "fuel", ""}[i%3] }

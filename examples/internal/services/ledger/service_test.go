@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/soak"
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
@@ -30,6 +31,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestCorrectWorkers(t *testing.T) {
+	soak.Only(t)
 	cents := func(i int) int { return i%10 - 2 } // 0 is invalid
 	isMalformed := func(i int) bool { return i%10 == 5 }
 	servicetest.Run(t, servicetest.Service{
