@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // This file applies each ordered pair of actions to requests for both partitions of "orders". It compares
@@ -261,6 +262,7 @@ func eachPair(t *testing.T, firsts, seconds, selectors []string, fn func(*testin
 var allPairSelectors = []string{"all", "topic", "partition 0", "partition 1"}
 
 func TestTwoLimitedRulesGiveTwoFaultsInOrder(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	eachPair(t, decidingActions, decidingActions, allPairSelectors, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {
 		at := playPair(t, k, a, pair, [2]int{1, 1})
@@ -274,6 +276,7 @@ func TestTwoLimitedRulesGiveTwoFaultsInOrder(t *testing.T) {
 }
 
 func TestRuleWithoutALimitCountsOnlyItsOwnFaults(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	// A hook without a limit takes the broker's place, so nothing is stored.
 	actions := []string{"Fail", "FailReply", "LoseReply", "Drop"}
@@ -285,6 +288,7 @@ func TestRuleWithoutALimitCountsOnlyItsOwnFaults(t *testing.T) {
 }
 
 func TestRulesThatDecideNothingCombineWithAnyOther(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	selectors := []string{"all", "partition 0"}
 	eachPair(t, otherActions, slices.Concat(decidingActions, otherActions), selectors, func(t *testing.T, k *fk.Cluster, a pairAPI, pair [2]pairRule) {

@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -90,6 +91,7 @@ type recordModel struct {
 }
 
 func TestAssertionsOnRecordsAgainstAModel(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	synctest.Test(t, testAssertionsOnRecordsAgainstAModel)
 }
