@@ -81,7 +81,7 @@ func (b reportedBug) draw(seed int) design {
 func TestReportedBugs(t *testing.T) {
 	for _, b := range reportedBugs {
 		t.Run(b.name, func(t *testing.T) {
-			runAll(t, b.draw, (*lossy+11)/12, b.subtest, func(t *testing.T, output string, err error) {
+			runAll(t, b.draw, share(*lossy, 12, 1), b.subtest, func(t *testing.T, output string, err error) {
 				assert.Error(t, err)
 				assert.Regexp(t, b.want, output)
 			})
@@ -92,7 +92,7 @@ func TestReportedBugs(t *testing.T) {
 func TestTwinsOfReportedBugs(t *testing.T) {
 	for _, b := range reportedBugs {
 		t.Run(b.name, func(t *testing.T) {
-			runAll(t, b.drawTwin, (*correct+99)/100, b.subtest, func(t *testing.T, output string, err error) {
+			runAll(t, b.drawTwin, share(*correct, 100, 1), b.subtest, func(t *testing.T, output string, err error) {
 				assert.NoError(t, err, output)
 				assert.Contains(t, output, "--- PASS: TestTwinsOfReportedBugs/"+b.name+"/"+b.subtest)
 			})

@@ -4,9 +4,10 @@ package programs
 
 import (
 	"fmt"
-	"go/build"
 	"os"
 	"os/exec"
+	"runtime/debug"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -80,7 +81,7 @@ func TestReportOnAProgram(t *testing.T) {
 			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestService$/^"+c.subtests+"$")
 			cmd.Env = append(cmd.Environ(), caseVariable+"="+name)
 			if c.needsRace {
-				if !build.Default.CgoEnabled {
+				if info, _ := debug.ReadBuildInfo(); !slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
 					t.Skip("needs cgo for the race detector")
 				}
 				cmd.Env = append(cmd.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -race") // for the child's Build

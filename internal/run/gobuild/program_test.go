@@ -97,7 +97,7 @@ func TestBuildErrors(t *testing.T) {
 		dir + "/empty":          "no Go files",
 		dir + "/absent":         "absent does not exist; pass the package's folder",
 		dir + "/broken/main.go": "is a file; pass the folder of its package",
-		"./cmd/fakekafka":       `did you mean "../../../cmd/fakekafka"?`,
+		"./supervisor":          `did you mean "../supervisor"?`,
 		"":                      "the path is empty",
 	} {
 		for range 2 { // every test that needs the program fails
