@@ -73,7 +73,7 @@ func TestReadmeBeginsWithTheFirstTest(t *testing.T) {
 	assert.Contains(t, top, "    go -C kafkatest test\n")
 	assert.Contains(t, top, "`go run ./cmd/fakekafka`")
 	assert.Contains(t, top, "`go test work`")
-	assert.Regexp(t, `(?m)^readme\(\) .* go test work; }$`, readText(t, "../../.ci", "run"))
+	assert.Regexp(t, `(?m)^work\(\) \{\n(  .*\n)*  .*\btests .* work\n}$`, readText(t, "../../.ci", "run"))
 }
 
 // The README quotes a report of the tutorial, whose output TestTutorial checks.

@@ -1,4 +1,6 @@
-//go:build race && unix
+// The linters check the plain build, with the tag lint.
+
+//go:build (race || lint) && unix
 
 package gobuild_test
 
