@@ -5,12 +5,15 @@ package main
 import (
 	"log"
 	"os"
+	"runtime/debug"
 
 	"golang.org/x/tools/go/packages"
 )
 
 func main() {
-	pkgs, err := packages.Load(&packages.Config{Mode: packages.LoadAllSyntax, Tests: true}, os.Args[1:]...)
+	debug.SetGCPercent(400) // most of what it allocates stays in use
+	const mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedTypesSizes
+	pkgs, err := packages.Load(&packages.Config{Mode: mode, Tests: true}, os.Args[1:]...)
 	if err != nil || len(pkgs) == 0 {
 		log.Fatalf("typecheck: no packages: %v", err)
 	}
