@@ -4,6 +4,7 @@ package registry
 
 import (
 	"context"
+	"maps"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -46,15 +47,24 @@ type client interface {
 	read(t *testing.T, j job)
 }
 
-// clients holds those that this build and environment can run. Other files add to it.
-var clients = map[string]func(*testing.T) client{
+// goClients holds those that this build has. Other files add to it.
+var goClients = map[string]func(*testing.T) client{
 	"franz-go": func(*testing.T) client { return franz{} },
+}
+
+// clients returns those that this build and environment can run.
+func clients() map[string]func(*testing.T) client {
+	all := maps.Clone(goClients)
+	if hasPython() {
+		all["confluent-python"] = func(t *testing.T) client { return startPython(t) }
+	}
+	return all
 }
 
 // eachClient runs a parallel subtest for each client.
 func eachClient(t *testing.T, test func(t *testing.T, name string, c client)) {
 	t.Parallel()
-	for name, start := range clients {
+	for name, start := range clients() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			defer failOnPanic(t)

@@ -22,7 +22,7 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
-func init() { clients["confluent-go"] = func(*testing.T) client { return confluent{} } }
+func init() { goClients["confluent-go"] = func(*testing.T) client { return confluent{} } }
 
 // confluent uses Confluent's serializers. franz-go carries their bytes.
 type confluent struct{}

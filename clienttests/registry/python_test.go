@@ -25,11 +25,8 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
-func init() {
-	if os.Getenv("FAKEKAFKA_ALL_CLIENTS") != "" {
-		clients["confluent-python"] = func(t *testing.T) client { return startPython(t) }
-	}
-}
+// hasPython reports whether the Python client was requested. The test cache would not see the variable in init.
+func hasPython() bool { return os.Getenv("FAKEKAFKA_ALL_CLIENTS") != "" }
 
 // pythonPackages installs the requirements in the user's cache, once, and returns the directory.
 var pythonPackages = sync.OnceValues(func() (string, error) {
@@ -117,7 +114,7 @@ func (p python) write(t *testing.T, j job) error { return p.call(t, "write", j) 
 func (p python) read(t *testing.T, j job)        { require.NoError(t, p.call(t, "read", j), j.Topic) }
 
 func TestPythonAdministration(t *testing.T) {
-	if clients["confluent-python"] == nil {
+	if !hasPython() {
 		t.Skip("needs python3; set FAKEKAFKA_ALL_CLIENTS=1 to run it")
 	}
 	t.Parallel()

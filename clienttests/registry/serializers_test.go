@@ -102,7 +102,7 @@ func TestAcrossLanguagesAfterKill(t *testing.T) {
 	const login = "app:secret"
 	dir := t.TempDir()
 	running := map[string]client{}
-	for name, start := range clients {
+	for name, start := range clients() {
 		running[name] = start(t)
 	}
 

@@ -1,4 +1,4 @@
-//go:build long && (!postgres || faketime)
+//go:build long
 
 package shapes
 

@@ -27,7 +27,8 @@ var (
 	programArgument = map[string]int{"exec.Command": 0, "exec.CommandContext": 1}
 )
 
-// Outside CI, .ci/run accepts cached results. This rule finds the programs and paths that are literals.
+// Outside CI, .ci/run accepts cached results. This rule finds only the programs and paths that are literals.
+// One call that disables the cache exempts its package, and one call of testcache.Input exempts its file.
 func TestGoSeesTheInputsOfCachedTests(t *testing.T) {
 	require.Empty(t, unseenInputs(t, os.DirFS("../..")))
 }

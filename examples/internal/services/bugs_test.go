@@ -48,8 +48,9 @@ func TestBugs(t *testing.T) {
 					return b.build(t, service)
 				}()
 				cmd := exec.Command(binary, "-test.v", "-test.timeout=10m")
+				cmd.Env = append(os.Environ(), "FAKEKAFKA_SOAK_TESTS=1")
 				if *virtualTime {
-					cmd.Env = append(os.Environ(), "GOMAXPROCS=16")
+					cmd.Env = append(cmd.Env, "GOMAXPROCS=16")
 				}
 				out, err := cmd.CombinedOutput()
 				t.Logf("%s", out)

@@ -1,6 +1,6 @@
 // Package testcache keeps go test from reusing a result that may be out of date.
 //
-// Go sees the test binary, the variables that it reads, and the files of its own module that it opens.
+// Go sees the test binary, the environment variables that it reads, and the files of its own module that it opens.
 // It does not see other files, other programs, or what a child process reads.
 //
 // The functions have no form for TestMain, because go test records a test's inputs only during m.Run.
@@ -27,8 +27,8 @@ func Disable(tb testing.TB) {
 }
 
 // UseToolchains is for a test whose Java, Python or Node packages are installed once, in the user's cache.
-// Its result is reused only if FAKEKAFKA_TOOLCHAINS has the versions of those toolchains, as in .ci/run.
-// Go sees that variable.
+// Its result is reused only if FAKEKAFKA_TOOLCHAINS is set and unchanged. .ci/run sets that variable to the
+// versions of those toolchains.
 func UseToolchains(tb testing.TB) {
 	tb.Helper()
 	if os.Getenv("FAKEKAFKA_TOOLCHAINS") == "" {
