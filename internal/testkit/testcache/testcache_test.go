@@ -17,7 +17,7 @@ import (
 const fixture = `package a
 import ("testing"; "github.com/fakekafka/fakekafka/internal/testkit/testcache")
 func TestPlain(*testing.T) {}
-func TestInput(*testing.T) { testcache.Input("../docs"); testcache.Input("../later") }
+func TestInput(*testing.T) { testcache.Input("../manual"); testcache.Input("../later") }
 func TestToolchains(t *testing.T) { testcache.UseToolchains(t) }
 func TestDisable(t *testing.T) { testcache.Disable(t); testcache.Disable(t) }`
 
@@ -33,7 +33,7 @@ func TestWhatIsCached(t *testing.T) {
 	}
 	checkout, err := filepath.Abs("../../..")
 	require.NoError(t, err)
-	write("docs/reference/page.md", "first")
+	write("manual/reference/page.md", "first")
 	write("nested/go.mod", "module github.com/fakekafka/fakekafka/nested\ngo 1.27.0\n")
 	write("nested/a_test.go", fixture)
 	write("go.work", fmt.Sprintf("go 1.27.0\nuse ./nested\nuse %q\n", checkout))
@@ -49,7 +49,7 @@ func TestWhatIsCached(t *testing.T) {
 		require.False(t, isCached(test), "the first run of %s", test)
 		require.Equal(t, want, isCached(test), "the second run of %s", test)
 	}
-	for _, changed := range []string{"docs/reference/page.md", "docs/reference/new.md", "later"} {
+	for _, changed := range []string{"manual/reference/page.md", "manual/reference/new.md", "later"} {
 		write(changed, "second")
 		require.False(t, isCached("Input"), "after a change to %s", changed)
 	}
