@@ -34,6 +34,8 @@ func TestProcessSelections(t *testing.T) {
 		{a: "connect pause", want: "starting"},
 		{a: "join:g pause", want: ""},
 		{a: "stopping", want: "starting"},
+		{a: "announce", want: "starting"},
+		{a: "announce end-stop", want: "starting newcomer joiner"},
 		{a: "join:g stopping", want: "consumer"},
 		{a: "end", want: ""},
 		{a: "join:g end", want: ""},
@@ -176,6 +178,10 @@ func (p *playedProcess) play(event string) {
 		require.NoError(p.t, p.reg.Faults.Pause(fault.Target{Client: p.name, Shown: p.name, Called: p.name}))
 	case "stopping":
 		p.stopping.Store(true)
+	case "announce": // the supervisor has yet to tell it to stop
+		p.link.AnnounceStop()
+	case "end-stop":
+		p.link.EndStop()
 	case "crash":
 		p.link.CutOff()
 	case "end":

@@ -62,7 +62,7 @@ func (reg *Registry) snapshot() snapshot {
 		phase := l.phase()
 		s.processes = append(s.processes, state{
 			startup: &l.startup, owner: owner,
-			phase: phase, hasBegun: l.hasBegun(), isStopping: owner.IsStopping(),
+			phase: phase, hasBegun: l.hasBegun(), isStopping: owner.IsStopping() || l.stopAnnounced.Load(),
 			finishedUnconnected: phase == ended && l.finishedUnconnected(),
 		})
 	}

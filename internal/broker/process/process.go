@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
@@ -85,6 +86,8 @@ type Link struct {
 	suspect    *Bypass // see noteOutsider; Registry.mu guards it
 	beforeStop *Link   // the state at Stopped, until StartAgain; Registry.mu guards it
 
+	stopAnnounced atomic.Bool
+
 	portsMu      sync.Mutex
 	returned     bool                            // the application's code no longer runs
 	releasePorts func()                          // set by CutOff
@@ -116,8 +119,12 @@ func (l *Link) BeginStop() {
 	l.AnnounceStop()
 }
 
-// AnnounceStop keeps an unmet ExpectMembers from blocking the stop that follows.
-func (l *Link) AnnounceStop() { l.reg.Groups.StopBegan(l.owner) }
+// AnnounceStop keeps lockstep and an unmet ExpectMembers from blocking the stop that follows.
+func (l *Link) AnnounceStop() {
+	// The loop may react before the application is told to stop, and nothing would wake it afterwards.
+	l.stopAnnounced.Store(true)
+	l.reg.Groups.StopBegan(l.owner)
+}
 
 // BeginCleanup lifts the delays of fault rules for this incarnation, because its test has ended.
 func (l *Link) BeginCleanup() {
@@ -133,6 +140,7 @@ func (l *Link) BeginCleanup() {
 // EndStop undoes BeginStop, and applies the leaves that still wait. CutOff applies them too.
 func (l *Link) EndStop() {
 	l.owner.MarkedStopping.Store(false)
+	l.stopAnnounced.Store(false)
 	l.reg.Groups.StopEnded(l.owner)
 }
 
