@@ -11,6 +11,8 @@ import (
 	"testing/iotest"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // requireHint requires an error with the line, the start of its text, and the hint.
@@ -107,6 +109,7 @@ func (c repeated) Read(p []byte) (int, error) {
 }
 
 func TestLimitAppliesToEachValue(t *testing.T) {
+	long.Only(t)
 	s := newScanner(io.MultiReader(
 		strings.NewReader("[1,\n\""), io.LimitReader(repeated('x'), maxValue-2), strings.NewReader("\",\n{\"a\":"), repeated('1')))
 	for _, size := range []int{1, maxValue} {
