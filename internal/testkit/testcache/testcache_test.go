@@ -35,7 +35,8 @@ func TestWhatIsCached(t *testing.T) {
 	require.NoError(t, err)
 	write("manual/reference/page.md", "first")
 	write("nested/go.mod", "module github.com/fakekafka/fakekafka/nested\ngo 1.27.0\n")
-	write("nested/a_test.go", fixture)
+	// With -trimpath, an equal binary in another folder would have the results of an earlier run.
+	write("nested/a_test.go", fixture+fmt.Sprintf("\nfunc init() { println(%q) }", root))
 	write("go.work", fmt.Sprintf("go 1.27.0\nuse ./nested\nuse %q\n", checkout))
 	t.Setenv("GOWORK", filepath.Join(root, "go.work"))
 	t.Setenv("FAKEKAFKA_TOOLCHAINS", "")
