@@ -15,7 +15,9 @@ import (
 
 const (
 	// flushLimit bounds a flush, in case a server does not read or a leaked goroutine keeps writing.
-	flushLimit = time.Second
+	// On a busy machine, the megabytes that a socket can hold take over a second. The default limit of
+	// Stop is higher.
+	flushLimit = 5 * time.Second
 	// After a read of bulkSize, more bytes may be in the client's socket. They arrive within bulkGap,
 	// which covers TCP's timers for a delayed acknowledgement and for a closed window.
 	bulkSize = 16 << 10

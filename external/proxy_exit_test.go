@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // sink starts a server that never responds. received waits for the end of its first connection.
@@ -109,14 +110,39 @@ func TestProxyDeliversAnUndecidedStepAtAnExitButNotAtACrash(t *testing.T) {
 	}
 }
 
+// fill writes to a connection until its buffers are full, and returns the number of bytes.
+func fill(t *testing.T, conn net.Conn) (written int) {
+	require.NoError(t, conn.SetWriteDeadline(time.Now().Add(100*time.Millisecond)))
+	for block := make([]byte, 1<<20); ; {
+		n, err := conn.Write(block)
+		if written += n; err != nil {
+			return written
+		}
+	}
+}
+
 func TestProxyLetsAProcessExitAlthoughItsServerDoesNotRead(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	h := start(t)
 	client, _ := connect(t, h)
-	require.NoError(t, client.SetWriteDeadline(time.Now().Add(100*time.Millisecond)))
-	for block := make([]byte, 1<<20); errOf(client.Write(block)) == nil; {
-	}
+	fill(t, client)
 	require.NoError(t, h.app.Stop())
+}
+
+func TestProxyDeliversToAServerThatIsBusyAtTheExit(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	h := start(t)
+	client, server := connect(t, h)
+	written := fill(t, client)
+	stopped := make(chan error)
+	go func() { stopped <- h.app.Stop() }()
+	time.Sleep(1200 * time.Millisecond)
+	read, err := io.Copy(io.Discard, server)
+	assert.NoError(t, err)
+	assert.EqualValues(t, written, read)
+	require.NoError(t, <-stopped)
 }
 
 // A search must find a service that stops without waiting for its write.
