@@ -16,8 +16,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// limit is the timeout for one scenario. Only a test that hangs reaches it.
-const limit = 90 * time.Second
+// limit is the timeout for one scenario. Only a test that hangs reaches it. A story starts five
+// JVMs, which takes 90 s beside other packages' tests on two cores.
+const limit = 5 * time.Minute
 
 // env is the broker that a test uses. It provides unique names, and an admin client that inspects
 // and cleans up independently of the client under test.

@@ -5,6 +5,7 @@ package virtual
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -94,7 +95,6 @@ var cases = []struct {
 	{"all signals", "", -1, []string{`ending the test.*\n$`}},
 	{"busy loop", "-test.timeout=14s", 2, []string{`A goroutine is running` + usersLine + `\npanic: test timed out after 14s`, `goroutine 1 `,
 		`\n\nfakekafka: the virtual clock .*\n.*\n +A goroutine is running:\n( +.*\n)+$`}},
-	{"slow child", "", 0, []string{stalled + `is in a system call` + usersLine + `\nPASS`}},
 	{"suspended", "", 0, []string{`^PASS`}},
 
 	{"exec", "", 1, []string{`^--- FAIL.*\n +subjects_test.go.*Exec\("a"\).*faketime; use Go, or run this test without the tag\n.*seed.*\nFAIL`}},
@@ -107,10 +107,13 @@ var cases = []struct {
 
 func TestPrograms(t *testing.T) {
 	binary := build(t, "0", "test", "-c", "-vet=off", "-tags=faketime", "-coverpkg=./testdata/early", "./tagged")
-	subject := func(t *testing.T, name string, flags ...string) (string, int) {
+	command := func(t *testing.T, name string, flags ...string) *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), binary, append([]string{"-test.run=^TestSubject$", "-test.timeout=3m"}, flags...)...)
 		cmd.Env = append(os.Environ(), "VIRTUAL_SUBJECT="+name)
-		return run(t, cmd)
+		return cmd
+	}
+	subject := func(t *testing.T, name string, flags ...string) (string, int) {
+		return run(t, command(t, name, flags...))
 	}
 	var wg sync.WaitGroup // most of them wait, so -parallel would be too low
 	defer wg.Wait()
@@ -126,6 +129,7 @@ func TestPrograms(t *testing.T) {
 			})
 		})
 	}
+	wg.Go(func() { t.Run("slow child", func(t *testing.T) { testSlowChild(t, command(t, "slow child")) }) })
 	t.Run("logging to a device takes no time", func(t *testing.T) {
 		out, code := subject(t, "log files")
 		require.Zero(t, code)
@@ -158,4 +162,20 @@ func TestPrograms(t *testing.T) {
 		k.FastForward(8 * 24 * time.Hour)
 		require.Empty(t, k.Topic("orders").Records())
 	})
+}
+
+// testSlowChild lets the subject's child end only after the notice, which takes long on a busy machine.
+func testSlowChild(t *testing.T, cmd *exec.Cmd) {
+	input, err := cmd.StdinPipe()
+	require.NoError(t, err)
+	output, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	cmd.Env, cmd.Stderr = append(cmd.Env, "GOMAXPROCS=16"), cmd.Stdout
+	require.NoError(t, cmd.Start())
+	notice := make([]byte, 1)
+	_, err = output.Read(notice)
+	require.NoError(t, errors.Join(err, input.Close()))
+	rest, err := io.ReadAll(output)
+	assert.NoError(t, errors.Join(err, cmd.Wait()))
+	assert.Regexp(t, stalled+`is in a system call`+usersLine+`\nPASS`, string(notice)+string(rest))
 }

@@ -109,7 +109,10 @@ var subjects = map[string]func(*testing.T){
 	},
 	"slow child": func(t *testing.T) {
 		signal.Notify(make(chan os.Signal, 1), os.Interrupt) // the test can still end without the clock
-		require.NoError(t, exec.Command("sleep", "16").Run())
+		// The child outlasts the checks for a deadlock, which follow the notice.
+		child := exec.Command("sh", "-c", "cat; sleep 5")
+		child.Stdin = os.Stdin
+		require.NoError(t, child.Run())
 	},
 	"suspended": func(t *testing.T) {
 		require.NoError(t, exec.Command("sh", "-c", "kill -STOP $PPID; sleep 13; kill -CONT $PPID").Run())
