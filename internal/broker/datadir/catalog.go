@@ -155,6 +155,10 @@ func (d *Dir) flush() error {
 	}
 	clear(c.staged)
 	d.collectGarbage()
+	// The deleted files stop being disposable at once, because a user may put them back after a kill.
+	if len(c.staged) > 0 && d.writeStaged() == nil { // otherwise the next flush tries again
+		clear(c.staged)
+	}
 	if c.size > 2*c.live+catalogSlack && d.Err() == nil {
 		_ = d.rewriteCatalog() // the change is stored either way, and the next flush tries again
 	}

@@ -10,6 +10,7 @@
 package datadir
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -60,8 +61,9 @@ type Dir struct {
 	pool     *filePool
 
 	// Open and ReadLogs fill these, and Start releases them.
-	Loaded  map[string]*LoadedLog
-	repairs []repair
+	Loaded     map[string]*LoadedLog
+	repairs    []repair
+	unexpected []string // segment files to set aside
 
 	failure   concurrent.Pointer[error]
 	onFailure func(error)
@@ -124,7 +126,7 @@ func (d *Dir) load() error {
 	if err := d.ListLogs(); err != nil {
 		return err
 	}
-	return d.findLeftovers()
+	return d.classifyUnlisted()
 }
 
 // acquire locks the directory.
@@ -180,10 +182,7 @@ func (d *Dir) checkEmpty() error {
 	entries, err := os.ReadDir(d.root)
 	for _, e := range entries {
 		name := e.Name()
-		if strings.HasPrefix(name, ".") || name == "lost+found" || name == formatFile+TempSuffix {
-			continue
-		}
-		if info, err := e.Info(); err == nil && info.Size() <= int64(len(encodeLine(tables{}))) && (name == lockFile || name == CatalogFile) {
+		if strings.HasPrefix(name, ".") || name == "lost+found" || d.isFromInitialization(e) {
 			continue
 		}
 		return fmt.Errorf("it contains %q but no %q file, so %w", name, formatFile, errNotDataDir)
@@ -191,13 +190,32 @@ func (d *Dir) checkEmpty() error {
 	return err
 }
 
+// isFromInitialization reports whether a file holds no more than initialize would write to it.
+func (d *Dir) isFromInitialization(e fs.DirEntry) bool {
+	initial := map[string][]byte{lockFile: nil, CatalogFile: encodeLine(tables{}), formatFile + TempSuffix: formatLine()}
+	want, isOwn := initial[e.Name()]
+	info, err := e.Info()
+	switch {
+	case !isOwn || err != nil:
+		return isOwn && IsMissing(err) // a concurrent initialization has renamed it
+	case !info.Mode().IsRegular() || info.Size() > int64(len(want)):
+		return false
+	case info.Size() == 0: // Windows cannot read the locked file
+		return true
+	}
+	data, err := os.ReadFile(d.Path(e.Name()))
+	return IsMissing(err) || err == nil && bytes.HasPrefix(want, bytes.TrimRight(data, "\x00")) // a power failure leaves zeros
+}
+
+func formatLine() []byte { return fmt.Appendf(nil, "%s%d\n", formatPrefix, Version) }
+
 func (d *Dir) initialize() error {
 	_ = os.Chmod(d.root, 0o700) // a mounted volume may have another owner; the files are private anyway
 	d.hideFromGit()
 	if err := d.createFile(CatalogFile, [][]byte{encodeLine(tables{})}, true); err != nil {
 		return err
 	}
-	return d.replaceFile(formatFile, fmt.Appendf(nil, "%s%d\n", formatPrefix, Version))
+	return d.replaceFile(formatFile, formatLine())
 }
 
 // ErrRepairable is in each error about damage that package repair can remove.
@@ -214,8 +232,9 @@ func beyondRepair(name, format string, args ...any) error {
 		name, fmt.Sprintf(format, args...))
 }
 
-// Start trims torn tails, deletes leftover files and writes the staged entries. From then on, a
-// failed write calls onFailure, which must not block and should arrange a call of [Dir.Recover].
+// Start trims torn tails, deletes disposable files, sets unexpected ones aside and writes the staged
+// entries. From then on, a failed write calls onFailure, which must not block and should arrange a
+// call of [Dir.Recover].
 func (d *Dir) Start(log *slog.Logger, onFailure func(error)) error {
 	for _, r := range d.repairs {
 		if err := os.Truncate(d.Path(r.name), r.keep); err != nil {
@@ -231,6 +250,8 @@ func (d *Dir) Start(log *slog.Logger, onFailure func(error)) error {
 	d.Loaded, d.repairs, d.onFailure, d.catalog.file, d.started = nil, nil, onFailure, f, true
 	d.collectGarbage()
 	d.mu.Unlock()
+	Replace(d, Disposable, nil)
+	d.setAsideUnexpected(log)
 	if d.Flush() == nil { // a full disk must not prevent the start: clients can still read and delete
 		d.fail(d.fillReserve())
 	}

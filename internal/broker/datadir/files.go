@@ -87,13 +87,3 @@ func (d *Dir) syncParents(name string) error {
 	}
 	return nil
 }
-
-// collectGarbage deletes the files that the catalog no longer names, and their directories if they
-// are empty. The next start retries a deletion that fails. The caller holds d.mu.
-func (d *Dir) collectGarbage() {
-	for _, name := range d.garbage {
-		_ = os.Remove(d.Path(name))
-		_ = os.Remove(d.Path(path.Dir(name)))
-	}
-	d.garbage = nil
-}

@@ -83,18 +83,6 @@ func (d *Dir) parseSubkey(key string) (*LoadedLog, int64) {
 	return d.Loaded[path.Dir(key)], n
 }
 
-// findLeftovers lists the segment files that an interrupted change has left behind.
-func (d *Dir) findLeftovers() error {
-	unlisted, err := d.MatchFiles()
-	for _, f := range unlisted {
-		if f.Number > d.LastFile && f.Size > 0 {
-			return damaged(CatalogFile, "it ends before the entry for %s", f.File)
-		}
-		d.garbage = append(d.garbage, f.File)
-	}
-	return err
-}
-
 // MatchFiles compares the segment files with the catalog, and returns those that it does not list.
 func (d *Dir) MatchFiles() (unlisted []*SegmentFile, err error) {
 	listed := map[string]*SegmentFile{} // file names are unique

@@ -66,14 +66,22 @@ func (m LoadMarkers) read() (map[string][]string, error) {
 			if e.IsDir() {
 				continue
 			}
+			info, err := e.Info()
+			if err != nil {
+				return nil, err
+			}
+			isMarker := info.Size() == 0
 			if folder == namedMarkers {
 				content, err := os.ReadFile(d.Path(name))
 				if err != nil {
 					return nil, err
 				}
 				topic = string(content)
+				isMarker = isMarker || SafeName(topic) == e.Name()
 			}
-			markers[topic] = append(markers[topic], name)
+			if isMarker { // Unmark must not delete a user's file
+				markers[topic] = append(markers[topic], name)
+			}
 		}
 	}
 	return markers, nil

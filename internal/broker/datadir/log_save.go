@@ -1,7 +1,6 @@
 package datadir
 
 import (
-	"os"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -25,9 +24,8 @@ func (l *Log) save() (err error) {
 		case f == nil, f.obsolete, to < f.end, from > f.end,
 			f.Size > 2*int64(to-from), // DropOldest has removed most of the file
 			to > f.end && f != l.files[len(l.files)-1]:
-			if f, err = l.writeSegment(s); err == nil {
-				created = append(created, f)
-			}
+			f, err = l.writeSegment(s)
+			created = append(created, f)
 		case to > f.end:
 			err = l.extendLast(s.Bytes(f.end))
 		case l.missing, f == l.files[len(l.files)-1]:
@@ -35,11 +33,7 @@ func (l *Log) save() (err error) {
 			err = l.noteRemoval(err)
 		}
 		if err != nil {
-			for _, f := range created {
-				if l.dir.checkRoot() == nil {
-					_ = os.Remove(l.dir.Path(f.File)) // otherwise the next start removes it
-				}
-			}
+			l.deleteCreated(created)
 			return err
 		}
 		files = append(files, f)
@@ -49,26 +43,32 @@ func (l *Log) save() (err error) {
 	return l.dir.Flush()
 }
 
-// writeSegment writes a segment to a new file.
-func (l *Log) writeSegment(s partitionlog.Segment) (*SegmentFile, error) {
-	d := l.dir
-	from, to := s.Extent()
-	f := &SegmentFile{segment: s, end: from}
-	if err := l.allocate(f, to > from); err != nil {
-		return nil, err
+// deleteCreated deletes the new files of a save that has failed.
+func (l *Log) deleteCreated(files []*SegmentFile) {
+	l.dir.mu.Lock()
+	defer l.dir.mu.Unlock()
+	for _, f := range files {
+		if f.File != "" && l.dir.checkRoot() == nil { // otherwise the next start deletes it
+			l.dir.deleteSegment(f.File)
+		}
 	}
-	if to == from {
-		return f, nil
+}
+
+// writeSegment writes a segment to a new file. It returns the file even after an error.
+func (l *Log) writeSegment(s partitionlog.Segment) (*SegmentFile, error) {
+	from, _ := s.Extent()
+	f, chunks := &SegmentFile{segment: s, end: from}, s.Bytes(from)
+	f.Add(chunks)
+	if err := l.allocate(f); err != nil || f.Size == 0 {
+		return f, err
 	}
 	// The file replaces records that may be old, so it is flushed even without Options.Fsync.
-	chunks := s.Bytes(from)
-	f.Add(chunks)
-	return f, d.createFile(f.File, chunks, true)
+	return f, l.dir.createFile(f.File, chunks, true)
 }
 
 // allocate names a file and creates it empty. A file gets content only after the catalog has stored
 // its number. That lets Open tell a leftover file from one that a damaged catalog has lost.
-func (l *Log) allocate(f *SegmentFile, flush bool) error {
+func (l *Log) allocate(f *SegmentFile) error {
 	d := l.dir
 	d.mu.Lock() // also keeps collectGarbage from removing the directory
 	defer d.mu.Unlock()
@@ -79,7 +79,8 @@ func (l *Log) allocate(f *SegmentFile, flush bool) error {
 	d.catalog.stage(string(Counters), LastFileKey, d.LastFile)
 	f.Number = d.LastFile
 	f.File = SegmentName(l.folder, f.segment.Info().Base, f.Number)
-	if flush {
+	if f.Size > 0 {
+		d.markDisposable(f)
 		if err := d.flush(); err != nil {
 			return err
 		}
@@ -108,6 +109,7 @@ func (l *Log) stage(files []*SegmentFile) {
 		if f.staged != f.SegmentEntry {
 			f.staged = f.SegmentEntry
 			c.stage(string(Segments), Subkey(l.key, f.Number), f.staged)
+			l.dir.unmarkDisposable(f.File)
 		}
 	}
 	for _, f := range slices.Concat(l.leftOut, l.files) {
@@ -131,5 +133,6 @@ func (l *Log) stage(files []*SegmentFile) {
 // discard stages the removal of a file. The caller holds the directory's lock.
 func (l *Log) discard(f *SegmentFile) {
 	l.dir.catalog.stage(string(Segments), Subkey(l.key, f.Number), nil)
+	l.dir.markDisposable(f)
 	l.dir.garbage = append(l.dir.garbage, f.File)
 }

@@ -298,3 +298,18 @@ func TestRepairKeepsFilesInARenamedOrCopiedFolder(t *testing.T) {
 		f.Close()
 	}
 }
+
+func TestFilePutBackAfterARepairIsSetAside(t *testing.T) {
+	killed := KilledBeforeDeletion(t)
+	killed[CatalogFile] += "a damaged line\n"
+	for name, files := range map[string]map[string]string{"damaged segment": damagedLog(t), "killed before a deletion": killed} {
+		root := WriteFiles(t, t.TempDir(), files)
+		_, err := repair.Run(root, false)
+		require.NoError(t, err)
+		require.NoFileExists(t, filepath.Join(root, FirstFile), name)
+		f := OpenLog(t, WriteFiles(t, root, map[string]string{FirstFile: "recovered"}), Options{})
+		require.Contains(t, f.Logged(), FirstFile, name)
+		require.Equal(t, "recovered", Contents(t, root)["set-aside/2/"+FirstFile], name)
+		require.Equal(t, files[FirstFile], Contents(t, root)["set-aside/1/"+FirstFile], name)
+	}
+}

@@ -13,6 +13,9 @@ const (
 	Segments    Table[SegmentEntry] = "segments" // by "LOG/FILENUMBER"
 	Shifts      Table[int64]        = "shifts"   // milliseconds, by "LOG/OFFSET"
 
+	// Disposable has the largest size of each file that is about to join a log or to be deleted.
+	Disposable Table[int64] = "disposable" // by path
+
 	LastFileKey = "last_file" // in Counters
 )
 

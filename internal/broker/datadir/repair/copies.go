@@ -10,8 +10,8 @@ import (
 )
 
 // findCopies handles the files that have the name of a segment but are in another folder. If the
-// segment is missing, such a file takes its place. Any other is set aside, because a start would
-// delete it once the repair has replaced the segment.
+// segment is missing, such a file takes its place. Any other is set aside, so that the report
+// names it: it may have records that the segment has lost.
 func (p *plan) findCopies() error {
 	entries, err := datadir.Read(p.Dir, datadir.Segments)
 	if err != nil {

@@ -6,17 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 )
 
-const (
-	setAsideDir = "set-aside"
-	reportFile  = "report.txt"
-)
+const reportFile = "report.txt"
 
 // Report describes a repair. It is empty if the directory has no damage.
 type Report struct {
@@ -67,13 +63,7 @@ func Run(root string, dryRun bool) (_ Report, err error) {
 
 // Plan returns the report of a repair and the steps that carry it out. It changes no file.
 func Plan(d datadir.Offline) (Report, []func() error, error) {
-	p := &plan{Offline: d, Report: Report{SetAside: []string{datadir.CatalogFile}}}
-	for n := 1; p.Folder == ""; n++ {
-		name := setAsideDir + "/" + strconv.Itoa(n)
-		if _, err := os.Lstat(d.Path(name)); err != nil {
-			p.Folder = name
-		}
-	}
+	p := &plan{Offline: d, Report: Report{SetAside: []string{datadir.CatalogFile}, Folder: d.NextSetAsideFolder()}}
 	if err := p.salvageCatalog(); err != nil {
 		return Report{}, nil, err
 	}
@@ -90,6 +80,7 @@ func Plan(d datadir.Offline) (Report, []func() error, error) {
 		}
 	}
 	datadir.Put(d.Dir, datadir.Counters, datadir.LastFileKey, d.LastFile)
+	datadir.Replace(d.Dir, datadir.Disposable, nil) // a user may put back any file that is set aside
 	return p.Report, p.steps(), nil
 }
 
