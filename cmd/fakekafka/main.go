@@ -98,7 +98,10 @@ func parse(f *cmdline.Flags, args []string) (action, error) {
 		return func(_ context.Context, out console.Output) (int, error) { return 0, c.Run(out.Stdout) }, c.Parse(rest[1:])
 	case client != nil:
 		return func(ctx context.Context, out console.Output) (int, error) {
-			return 0, client.Run(ctx, clientcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
+			return 0, client.Run(ctx, clientcmd.Env{
+				Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv,
+				DefaultAddr: server.DefaultPageAddr, DefaultBootstrap: "localhost:" + server.DefaultPort,
+			})
 		}, client.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
 	}
 	if f.StraySecret() != "" {

@@ -3,13 +3,15 @@ package api
 import (
 	"net/http"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 )
 
 func (s *server) cluster(r *http.Request) (any, error) {
 	autoCreate, partitions := s.core.TopicDefaults()
-	addresses := []string{}
+	addresses, bound := []string{}, []string{}
 	for _, l := range s.k.Listeners() {
-		addresses = append(addresses, l.Addrs...)
+		addresses, bound = append(addresses, l.Addrs...), append(bound, l.BoundAddrs...)
 	}
 	cluster := object{
 		"addresses":          addresses,
@@ -25,6 +27,9 @@ func (s *server) cluster(r *http.Request) (any, error) {
 	}
 	if isForPage(r) {
 		cluster["stopped_brokers"], cluster["broker_count"] = s.stoppedBrokers(), len(s.k.NodeIDs())
+		if httpguard.IsLoopback(r.RemoteAddr) { // outside a container, its ports have other numbers
+			cluster["bound_addresses"] = bound
+		}
 	}
 	if guard := s.core.Options.Broker.Guard; guard != nil {
 		m := guard.Status()

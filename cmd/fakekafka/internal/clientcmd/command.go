@@ -23,6 +23,8 @@ type Env struct {
 	Getenv         func(name string) string
 	// DefaultAddr is the HOST:PORT of the HTTP API if no flag or variable names one.
 	DefaultAddr string
+	// DefaultBootstrap is the HOST:PORT to which a Kafka client connects at its defaults.
+	DefaultBootstrap string
 }
 
 // note prints a line on standard error.

@@ -23,6 +23,8 @@ type fixture struct {
 	*fakekafka.Cluster
 	addr string
 	env  map[string]string
+
+	defaultBootstrap string // stands for localhost:9092
 }
 
 func start(t *testing.T, opts ...fakekafka.Option) fixture {
@@ -32,7 +34,7 @@ func start(t *testing.T, opts ...fakekafka.Option) fixture {
 	page, err := web.Listen(k, "127.0.0.1:0")
 	require.NoError(t, err)
 	t.Cleanup(page.Close)
-	return fixture{k, strings.TrimPrefix(page.URL(), "http://"), map[string]string{}}
+	return fixture{k, strings.TrimPrefix(page.URL(), "http://"), map[string]string{}, k.Bootstrap()}
 }
 
 func (f fixture) runWith(t *testing.T, stdin io.Reader, line string) (stdout, stderr string, err error) {
@@ -40,7 +42,7 @@ func (f fixture) runWith(t *testing.T, stdin io.Reader, line string) (stdout, st
 	args := strings.Fields(line)
 	c := Lookup(args[0])
 	if err = c.Parse(args[1:]); err == nil {
-		err = c.Run(t.Context(), Env{stdin, &out, &notes, func(name string) string { return f.env[name] }, f.addr})
+		err = c.Run(t.Context(), Env{stdin, &out, &notes, func(name string) string { return f.env[name] }, f.addr, f.defaultBootstrap})
 	}
 	return out.String(), notes.String(), err
 }

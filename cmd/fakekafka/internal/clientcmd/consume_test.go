@@ -101,7 +101,7 @@ func (f fixture) consumeDuring(t *testing.T, line string, before func(page int))
 	t.Helper()
 	out, stderr, c := &interrupter{before: before}, new(strings.Builder), Lookup("consume")
 	require.NoError(t, c.Parse(strings.Fields(line)))
-	err = c.Run(t.Context(), Env{nil, out, stderr, func(string) string { return "" }, f.addr})
+	err = c.Run(t.Context(), Env{nil, out, stderr, func(string) string { return "" }, f.addr, f.defaultBootstrap})
 	return strings.Fields(out.String()), stderr.String(), err
 }
 

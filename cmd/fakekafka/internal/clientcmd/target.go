@@ -9,10 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
-
-	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 )
 
 // The variables that "fakekafka run" sets.
@@ -64,7 +61,7 @@ func (t *target) connect(ctx context.Context, env Env) (*client, error) {
 		return nil, fmt.Errorf("%s: %w", urlVariable, err)
 	}
 	c := newClient(base, strings.TrimSpace(cmp.Or(t.token, token, env.Getenv(tokenVariable))))
-	err = c.call(ctx, http.MethodGet, "cluster", nil, &c.cluster)
+	err = c.call(ctx, http.MethodGet, "cluster?for=page", nil, &c.cluster)
 	var dial *net.OpError
 	switch status := statusOf(err); {
 	case errors.As(err, &dial) && dial.Op == "dial":
@@ -76,9 +73,11 @@ func (t *target) connect(ctx context.Context, env Env) (*client, error) {
 	case err != nil || len(c.cluster.Brokers) == 0:
 		return nil, fmt.Errorf("%s does not respond as fakekafka's HTTP API, which is not on the Kafka port; %s", base, addressAdvice)
 	}
-	// The default address belongs to whichever fakekafka started first.
-	if bootstrap := env.Getenv(bootstrapVariable); chosen == "" && bootstrap != "" && !c.cluster.serves(bootstrap) {
-		return nil, fmt.Errorf("%s is %q, but the fakekafka at %s runs on %s; choose one: %s", bootstrapVariable, bootstrap, base, c.cluster.Brokers[0], addressAdvice)
+	if chosen == "" {
+		if err := c.checkDefault(ctx, env); err != nil {
+			c.http.CloseIdleConnections()
+			return nil, err
+		}
 	}
 	return c, nil
 }
@@ -87,28 +86,8 @@ func (t *target) connect(ctx context.Context, env Env) (*client, error) {
 type cluster struct {
 	Brokers           []string `json:"brokers"`
 	Addresses         []string `json:"addresses"`
+	BoundAddresses    []string `json:"bound_addresses"`
 	AutoCreateTopics  bool     `json:"auto_create_topics"`
 	DefaultPartitions int32    `json:"default_partitions"`
 	StartedAt         string   `json:"started_at"` // changes with each reset
-}
-
-// serves reports whether a list of bootstrap servers names one of the cluster's listeners.
-func (c cluster) serves(bootstrap string) bool {
-	for server := range strings.SplitSeq(bootstrap, ",") {
-		if _, rest, hasProtocol := strings.Cut(server, "://"); hasProtocol {
-			server = rest
-		}
-		server = strings.TrimSpace(server)
-		if slices.ContainsFunc(c.Addresses, func(addr string) bool {
-			return strings.EqualFold(addr, server) || httpguard.IsLoopback(server) && port(addr) == port(server)
-		}) {
-			return true
-		}
-	}
-	return false
-}
-
-func port(addr string) string {
-	_, port, _ := net.SplitHostPort(addr)
-	return cmp.Or(port, "9092")
 }

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	defaultListen   = "127.0.0.1:9092"
+	defaultListen   = "127.0.0.1:" + server.DefaultPort
 	defaultRegistry = "127.0.0.1:8081"
 	// FreePort is the address of a free port on loopback.
 	FreePort = "127.0.0.1:0"

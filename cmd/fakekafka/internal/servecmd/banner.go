@@ -125,8 +125,10 @@ func clientArgs(s *server.Server) (args string) {
 	if s.Page.Token != "" {
 		args = " -http-token TOKEN"
 	}
+	// On another port, the commands reject the default as soon as a second broker takes that port.
+	hasDefaultPort := strings.HasSuffix(s.Cluster().Bootstrap(), ":"+server.DefaultPort)
 	switch {
-	case url == "http://"+server.DefaultPageAddr:
+	case hasDefaultPort && url == "http://"+server.DefaultPageAddr:
 		return args
 	case strings.ContainsAny(url, "#["):
 		return ` -http "` + url + `"` + args

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -23,6 +24,11 @@ const (
 	exitSignaled  = 128 // plus the signal's number
 )
 
+const (
+	urlVariable    = "FAKEKAFKA_HTTP_URL"
+	tlsDirVariable = "FAKEKAFKA_TLS_DIR"
+)
+
 // runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
 // running after a signal, so that the command can commit and leave its groups.
 func (s *session) runCommand(command []string, signals chan os.Signal) (int, error) {
@@ -36,7 +42,7 @@ func (s *session) runCommand(command []string, signals chan os.Signal) (int, err
 	s.reportCompose()
 	cmd := program.Command(command)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, s.Stdout, s.Stderr
-	cmd.Env = append(os.Environ(), s.commandEnv()...)
+	cmd.Env = append(inheritedEnv(), s.commandEnv()...)
 	if err := cmd.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
 		return exitNotFound, err
 	} else if err != nil {
@@ -57,17 +63,26 @@ func (s *session) runCommand(command []string, signals chan os.Signal) (int, err
 	return code, nil
 }
 
+// inheritedEnv returns the environment without the variables that describe another broker, such as
+// that of an outer "fakekafka run". This broker may have no value to replace them with.
+func inheritedEnv() []string {
+	return slices.DeleteFunc(os.Environ(), func(entry string) bool {
+		name, _, _ := strings.Cut(strings.ToUpper(entry), "=") // Windows ignores the case
+		return name == urlVariable || name == server.TokenVariable || name == tlsDirVariable
+	})
+}
+
 func (s *session) commandEnv() []string {
 	first := s.servers[0]
 	env := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(first.Cluster().Addrs(), ",")}
 	if first.Web != nil {
-		env = append(env, "FAKEKAFKA_HTTP_URL="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
+		env = append(env, urlVariable+"="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
 	}
 	if first.RegistryURL != nil {
 		env = append(env, schemas.URLVariable+"="+first.RegistryURL.String())
 	}
 	if first.TLSFiles.CA != "" {
-		env = append(env, "FAKEKAFKA_TLS_DIR="+filepath.Dir(first.TLSFiles.CA))
+		env = append(env, tlsDirVariable+"="+filepath.Dir(first.TLSFiles.CA))
 	}
 	for _, each := range s.servers {
 		if name := strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToUpper(each.Name)); name != "" {

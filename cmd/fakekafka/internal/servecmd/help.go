@@ -57,7 +57,7 @@ Examples:
 
 COMMAND gets these variables:
   KAFKA_BOOTSTRAP_SERVERS    the brokers' addresses
-  FAKEKAFKA_HTTP_URL         the URL of the HTTP API
+  FAKEKAFKA_HTTP_URL         the URL of the HTTP API; unset with -http off
   FAKEKAFKA_HTTP_TOKEN       its token
   FAKEKAFKA_TLS_DIR          with TLS, the directory of the clients' PEM files
   SCHEMA_REGISTRY_URL        with a schema registry, its URL

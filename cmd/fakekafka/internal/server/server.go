@@ -26,6 +26,9 @@ import (
 	"github.com/fakekafka/fakekafka/web"
 )
 
+// DefaultPort is the port of the first broker, and the one that Kafka clients use at their defaults.
+const DefaultPort = "9092"
+
 // Config is everything that a server needs.
 type Config struct {
 	Name         string // of the Compose service, or ""
