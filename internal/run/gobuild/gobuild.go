@@ -31,24 +31,28 @@ type Executable struct {
 // Build compiles the package in dir, which is an absolute path, as "go run" does there with these flags.
 func Build(dir string, flags ...string) (Executable, error) {
 	defer func(began time.Time) { wallTime.Add(int64(time.Since(began))) }(time.Now())
-	pkg, err := listProgram(dir, flags)
+	if err := checkFolder(dir); err != nil {
+		return Executable{}, err
+	}
+	cache, err := openLocalCache(dir)
 	if err != nil {
 		return Executable{}, err
 	}
-	cache, err := Go(dir, "env", "-json=false", "GOCACHE") // GOFLAGS may have -json
+	defer cache.close()
+	pkg, err := listProgram(cache, dir, flags)
 	if err != nil {
 		return Executable{}, err
 	}
 	// Linux cannot start a file that another go command is still writing. A file system without locks
 	// only lacks that protection. Other programs rarely share the lock, and there are at most 256 files.
-	lock := flock.New(filepath.Join(cache, fmt.Sprintf("fakekafka-%02x.lock", byte(crc32.ChecksumIEEE([]byte(pkg.ImportPath))))))
+	lock := flock.New(filepath.Join(cache.dir, fmt.Sprintf("fakekafka-%02x.lock", byte(crc32.ChecksumIEEE([]byte(pkg.ImportPath))))))
 	_ = lock.Lock()
 	defer lock.Close()
 
 	// In place of the program, go runs "go version PATH", which prints the path. A new executable runs
 	// from a temporary folder, and from the cache the next time.
 	for range 2 {
-		printed, err := Go(dir, slices.Concat([]string{"run"}, flags, []string{"-exec=go version -json=false", "."})...)
+		printed, err := goWith(cache.variables(), dir, slices.Concat([]string{"run"}, flags, []string{"-exec=go version -json=false", "."}))
 		if err != nil {
 			return Executable{}, err
 		}
@@ -57,7 +61,7 @@ func Build(dir string, flags ...string) (Executable, error) {
 			return Executable{path, pkg.Module.Dir}, nil
 		}
 	}
-	return Executable{}, fmt.Errorf("go run has not kept the executable in the build cache, %s", cache)
+	return Executable{}, fmt.Errorf("go run has not kept the executable in the build cache, %s", cache.dir)
 }
 
 // listed is a package as go list prints it.
@@ -66,17 +70,20 @@ type listed struct {
 	Module           struct{ Dir string }
 }
 
-// listProgram returns the package in dir, which must be a program in a module.
-func listProgram(dir string, flags []string) (pkg listed, err error) {
-	switch info, err := os.Stat(dir); {
+func checkFolder(dir string) error {
+	info, err := os.Stat(dir)
+	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return pkg, &NoFolderError{dir}
-	case err != nil:
-		return pkg, err
-	case !info.IsDir():
-		return pkg, fmt.Errorf("%s is a file; pass the folder of its package", dir)
+		return &NoFolderError{dir}
+	case err == nil && !info.IsDir():
+		return fmt.Errorf("%s is a file; pass the folder of its package", dir)
 	}
-	printed, err := Go(dir, slices.Concat([]string{"list"}, flags, []string{"-find", "-json=Name,ImportPath,Module", "."})...)
+	return err
+}
+
+// listProgram returns the package in dir, which must be a program in a module.
+func listProgram(cache localCache, dir string, flags []string) (pkg listed, err error) {
+	printed, err := goWith(cache.variables(), dir, slices.Concat([]string{"list"}, flags, []string{"-find", "-json=Name,ImportPath,Module", "."}))
 	if err != nil {
 		return pkg, err
 	}
@@ -104,11 +111,14 @@ func Spent() (wall, cpu time.Duration) {
 }
 
 // Go runs the go command in dir, with the environment of the test binary's start. It returns the standard output.
-func Go(dir string, args ...string) (string, error) {
+func Go(dir string, args ...string) (string, error) { return goWith(nil, dir, args) }
+
+// goWith is Go with more variables.
+func goWith(variables []string, dir string, args []string) (string, error) {
 	var stderr bytes.Buffer
 	cmd := exec.Command("go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
-	cmd.Env = append(slices.Clip(startEnv), "PWD="+dir, "GOCACHEPROG=") // only the local cache keeps executables
+	cmd.Env = slices.Concat(startEnv, []string{"PWD=" + dir, noCacheProgram}, variables)
 	stdout, err := cmd.Output()
 	if cmd.ProcessState == nil {
 		return "", err
