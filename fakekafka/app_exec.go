@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
@@ -47,21 +48,38 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	return k.supervise("Exec", name, func(ctx context.Context, p *Process) error {
 		cmd := command(p)
 		if cmd != nil {
-			add := func(name, value string) {
-				if !builds.setsVariable(cmd, name) {
-					cmd.Env = append(cmd.Environ(), name+"="+value)
-				}
-			}
-			add("KAFKA_BOOTSTRAP_SERVERS", strings.Join(p.Addrs(), ","))
+			variables := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(p.Addrs(), ",")}
 			if registry := k.core.Registry(); registry != nil {
-				add(schemas.URLVariable, registry.URL(p))
+				variables = append(variables, schemas.URLVariable+"="+registry.URL(p))
 			}
+			addVariables(cmd, variables)
 			p.addressIn.Store(placesOf(p.Bootstrap(), cmd))
 			defer p.logOutput(cmd)()
 		}
 		defer p.logUnknownStatus()
 		return p.in.RunCommand(ctx, cmd)
 	}, invalid)
+}
+
+// addVariables adds to the environment of a command. The variables that the test has given to a Program
+// take precedence, and those that it has only inherited do not.
+func addVariables(cmd *exec.Cmd, variables []string) {
+	var given []string
+	if builds.has(cmd) {
+		given = slices.Clone(cmd.Env)
+		for _, inherited := range os.Environ() {
+			if i := slices.Index(given, inherited); i >= 0 { // only the first, because Env may repeat it
+				given = slices.Delete(given, i, i+1)
+			}
+		}
+	}
+	cmd.Env = cmd.Environ()
+	for _, v := range variables {
+		prefix := v[:strings.Index(v, "=")+1]
+		if !slices.ContainsFunc(given, func(own string) bool { return strings.HasPrefix(own, prefix) }) {
+			cmd.Env = append(cmd.Env, v)
+		}
+	}
 }
 
 // placesOf names the variables and the arguments of a command that contain an address.

@@ -38,7 +38,7 @@ type Program struct {
 // A test binary compiles each program once, so every test can call Build. Call it before Exec, and not in
 // the function of Exec. It compiles as "go run" does in that folder, with the versions and the vendor folder
 // of the program's module. It adds the test's -tags and -race, and ignores a test's Setenv and Chdir.
-// The executable stays in Go's build cache.
+// The executable stays in Go's local build cache, so the build does not use GOCACHEPROG.
 //
 // If the variable GOCOVERDIR names a folder, the program writes its coverage there.
 //
@@ -61,7 +61,7 @@ func Build(tb testing.TB, dir string) *Program {
 }
 
 // Env returns a copy of the program whose commands have more variables. Each has the form "KEY=value".
-// They take precedence over those of [Cluster.Exec].
+// They take precedence over those of [Cluster.Exec], even if the value is empty.
 func (p *Program) Env(variables ...string) *Program {
 	added := *p
 	added.env = slices.Concat(p.env, variables)
@@ -127,14 +127,11 @@ func (c *buildCache) get(dir string) (Program, error) {
 	return program, err
 }
 
-// setsVariable reports whether a command is that of a Program, and the test has given it a variable.
-func (c *buildCache) setsVariable(cmd *exec.Cmd, name string) bool {
+// has reports whether a command is that of a Program.
+func (c *buildCache) has(cmd *exec.Cmd) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.paths[cmd.Path] && slices.ContainsFunc(cmd.Env, func(v string) bool {
-		value, isNamed := strings.CutPrefix(v, name+"=")
-		return isNamed && value != os.Getenv(name)
-	})
+	return c.paths[cmd.Path]
 }
 
 // similarFolder returns a clause if dir is relative to the parent of the test's folder, or else "".

@@ -152,7 +152,15 @@ func TestOnlyEnvOverridesTheAddress(t *testing.T) {
 	t.Setenv(variable, "inherited")
 	echo := fk.Build(t, echoFolder)
 	assert.Contains(t, logOf(t, echo.Command("$"+variable)), "worker: 127.0.0.1:")
-	assert.Equal(t, "worker: chosen\n", logOf(t, echo.Env(variable+"=chosen").Command("$"+variable)))
+	requireWins := func(value string) {
+		assert.Equal(t, "worker: ["+value+"]\n", logOf(t, echo.Env(variable+"="+value).Command("[$"+variable+"]")))
+	}
+	for _, value := range []string{"chosen", "inherited", ""} {
+		requireWins(value)
+	}
+	require.NoError(t, os.Unsetenv(variable))
+	requireWins("")
+	assert.Contains(t, logOf(t, echo.Env(variable+"_OLD=").Command("$"+variable)), "worker: 127.0.0.1:")
 }
 
 func TestBuildIgnoresTheSettingsOfOneTest(t *testing.T) {
