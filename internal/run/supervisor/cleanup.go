@@ -1,6 +1,8 @@
 package supervisor
 
 import (
+	"fmt"
+	"runtime/debug"
 	"slices"
 	"time"
 )
@@ -23,7 +25,7 @@ func (in *Incarnation) Cleanup(fn func(), location string) {
 	}
 	in.mu.Unlock()
 	if late {
-		fn()
+		in.callCleanup(fn)
 	}
 }
 
@@ -50,5 +52,34 @@ func (in *Incarnation) runCleanup(c cleanup) {
 			}
 		}()
 	}
-	c.fn()
+	in.callCleanup(c.fn)
+}
+
+// callCleanup reports a function that does not return. It uses another goroutine, because nothing can
+// recover from runtime.Goexit.
+func (in *Incarnation) callCleanup(fn func()) {
+	result := make(chan error)
+	go func() {
+		var err error = &panicError{"a cleanup called runtime.Goexit, as t.Fatal does; use t.Error"}
+		defer func() {
+			if p := recover(); p != nil {
+				err = &panicError{fmt.Sprintf("panic in a cleanup: %v\n%s", p, debug.Stack())}
+			}
+			result <- err
+		}()
+		fn()
+		err = nil
+	}()
+	if err := <-result; err != nil {
+		in.cfg.cleanupFailed(err)
+	}
+}
+
+// cleanupFailed handles the panic of a cleanup. The other cleanups still run, and so does a restart.
+func (s *Supervisor) cleanupFailed(err error) {
+	s.noteFailure(err, s.cfg.errorsFail() || s.Ends().IsFailed)
+	s.cfg.Note(Info, "failed: "+Summary(err), nil)
+	if !s.panicked.Swap(true) {
+		s.cfg.Fail(err)
+	}
 }

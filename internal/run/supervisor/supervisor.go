@@ -71,8 +71,9 @@ type Config struct {
 	// Limit returns a context that ends when StopLimit has passed.
 	Limit func(time.Duration) (context.Context, context.CancelFunc)
 
-	stopGrace  time.Duration // the constant of this name, except in tests
-	stopSignal func() os.Signal
+	stopGrace     time.Duration // the constant of this name, except in tests
+	stopSignal    func() os.Signal
+	cleanupFailed func(error)
 }
 
 func (c *Config) errorsFail() bool { return c.ErrorsFail != nil && c.ErrorsFail() }
@@ -137,7 +138,7 @@ const (
 func New(cfg Config) *Supervisor {
 	cfg.stopGrace = stopGrace
 	s := &Supervisor{cfg: cfg, restarting: make(chan struct{}, 1), term: newTerm(), signal: syscall.SIGTERM}
-	s.cfg.stopSignal = s.StopSignal
+	s.cfg.stopSignal, s.cfg.cleanupFailed = s.StopSignal, s.cleanupFailed
 	close(s.term.done)
 	return s
 }
