@@ -209,7 +209,7 @@ func (a *App) fail(err error) {
 			err = fmt.Errorf("%w\n    %s", err, line)
 		}
 	}
-	if advice := k.adviceOnError(err); advice != "" {
+	if advice := a.adviceOnError(err); advice != "" {
 		err = fmt.Errorf("%w\n    %s", err, advice)
 	}
 	defer func() {

@@ -3,10 +3,14 @@ package fakekafka
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // RestartOnError restarts a process of [Cluster.Go] or [Cluster.Exec] after an error, instead of
@@ -47,22 +51,57 @@ func (k *Cluster) childPanicsFail() bool {
 	return h != nil && h.ChildPanicsFail && !k.hasFaults()
 }
 
-// adviceOnError returns the line that follows the error with which a process fails the test, or "".
-func (k *Cluster) adviceOnError(err error) string {
-	const shutdown = "the process failed during its shutdown, where only a cancellation or the signal to stop is accepted"
+// adviceOnError returns the lines that follow the error with which a process fails the test, or "".
+func (a *App) adviceOnError(err error) string {
 	failure, isRestartable := errors.AsType[supervisor.RestartableError](err)
-	hasOption := k.core.Options.Harness == nil // servicetest has its own rules
 	switch {
-	case failure.InShutdown && strings.Contains(err.Error(), context.Canceled.Error()):
-		return shutdown + "; if the rest of this error only describes the cancellation, put it before the cancellation, without a semicolon or a newline"
-	case failure.InShutdown && hasOption:
-		return shutdown + "; if the test expects this error, start the cluster or scope with fakekafka.RestartOnError()"
 	case failure.InShutdown:
-		return shutdown
-	case !isRestartable || !hasOption:
+		return a.adviceOnShutdown(failure.Error()) + a.Process().alsoEnded()
+	case !isRestartable || !a.k.offersRestartOnError():
 		return ""
 	case failure.IsCancellation:
 		return "the process was not told to stop; if the test has canceled a context of its own, run the service with the ctx of Go instead"
 	}
 	return "if the service relies on a restart after this error, start the cluster or scope with fakekafka.RestartOnError()"
+}
+
+// offersRestartOnError is false in servicetest, which has its own rules.
+func (k *Cluster) offersRestartOnError() bool { return k.core.Options.Harness == nil }
+
+// closedClient matches the text of franz-go's ErrClientClosed, but not "client closed the connection".
+var closedClient = regexp.MustCompile(`\bclient closed($|[^\w ])`)
+
+// adviceOnShutdown chooses the advice by the text of the service's error, which has the output of a child.
+func (a *App) adviceOnShutdown(text string) string {
+	accepted, succeed := "a cancellation", "return nil"
+	if a.isChild {
+		accepted, succeed = "the exit status 0 or the signal to stop", "exit with 0"
+	}
+	rule := "the process failed during its shutdown, where only " + accepted + " is accepted"
+	namesCancellation := strings.Contains(text, context.Canceled.Error())
+	switch {
+	case closedClient.MatchString(text):
+		return rule + `; franz-go returns "client closed" for two causes` +
+			"\n    if the stop has canceled the context of kgo.WithContext, " + succeed + " for kgo.ErrClientClosed once that context has ended" +
+			"\n    if the service flushes or commits after Close, that work is lost: close the client last"
+	case namesCancellation && a.isChild:
+		return rule + "; if the program only reports the cancellation, exit with 0 instead"
+	case namesCancellation:
+		return rule + "; if the rest of this error only describes the cancellation, put it before the cancellation, without a semicolon or a newline"
+	case a.k.offersRestartOnError():
+		return rule + "; if the test expects this error, start the cluster or scope with fakekafka.RestartOnError()"
+	}
+	return rule
+}
+
+// alsoEnded returns an indented line after a line break if the signal to stop has ended other processes
+// than the child, or else "".
+func (p *Process) alsoEnded() string {
+	signal, names := p.in.AlsoEnded()
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\n    %s goes to the child's whole process group, and has also ended other processes in it (%s); "+
+		"if the shutdown needs them, as with a process pool, make them ignore or handle that signal",
+		signal, display.OneLine(textfmt.JoinFirst(names, textfmt.MaxItems)))
 }

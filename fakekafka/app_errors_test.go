@@ -307,11 +307,13 @@ func TestErrorOfAProcessNamesItsRemedy(t *testing.T) {
 	const option = "start the cluster or scope with fakekafka.RestartOnError()"
 	for want, run := range map[string]service{
 		"disk full\n    if the service relies on a restart after this error, " + option: returning(errDiskFull),
-		"disk full\n    the process failed during its shutdown, where only a cancellation or the signal to stop is accepted; " +
+		"disk full\n    the process failed during its shutdown, where only a cancellation is accepted; " +
 			"if the test expects this error, " + option: untilStopped(func(context.Context) error { return errDiskFull }),
-		"stopping; context canceled\n    the process failed during its shutdown, where only a cancellation or the signal to stop is accepted; " +
+		"stopping; context canceled\n    the process failed during its shutdown, where only a cancellation is accepted; " +
 			"if the rest of this error only describes the cancellation, put it before the cancellation, without a semicolon or a newline": untilStopped(
 			func(ctx context.Context) error { return fmt.Errorf("stopping; %w", ctx.Err()) }),
+		"client closed the connection\n    the process failed during its shutdown, where only a cancellation is accepted; " +
+			"if the test expects this error, " + option: untilStopped(func(context.Context) error { return errors.New("client closed the connection") }),
 		"context canceled\n    the process was not told to stop; " +
 			"if the test has canceled a context of its own, run the service with the ctx of Go instead": returning(context.Canceled),
 	} {

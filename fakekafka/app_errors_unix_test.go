@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -146,4 +147,29 @@ func TestCrashRestartsACommandThatHasTheContextOfItsProcess(t *testing.T) {
 	app.Process().Crash()
 	terminal.line()
 	require.Equal(t, 2, app.Process().Incarnation())
+}
+
+func TestFailedShutdownOfAChildNamesItsRemedy(t *testing.T) {
+	t.Parallel()
+	const rule = "only the exit status 0 or the signal to stop is accepted; "
+	for output, want := range map[string]string{
+		"poll: context canceled": rule + "if the program only reports the cancellation, exit with 0 instead",
+		"poll: client closed":    "kgo.WithContext, exit with 0 for kgo.ErrClientClosed",
+		"disk full":              rule + "if the test expects this error",
+	} {
+		t.Run(output, func(t *testing.T) {
+			t.Parallel()
+			exitWith := func(status string) string {
+				tb, terminal := faketb.New(t), newTerminal(t)
+				script := `trap 'echo "$0"; exit ` + status + `' TERM; echo ready >&4; while :; do sleep 0.02; done`
+				fk.Start(tb, fk.WaitLimit(time.Minute)).Exec("worker", terminal.script(script, output))
+				terminal.line()
+				return tb.End()
+			}
+			failures := exitWith("1")
+			require.Contains(t, failures, want)
+			require.NotContains(t, failures, "before the cancellation")
+			require.Empty(t, exitWith("0"))
+		})
+	}
 }

@@ -84,7 +84,8 @@ func (a *App) describe() string {
 // explainStop calls a function that stops the application, and adds what it was doing if it is stuck.
 func (a *App) explainStop(stop func() error) error {
 	paused := slices.Contains(a.k.PausedClients(), a.name) // a restart ends the pause
-	if p := a.Process(); p != nil {
+	p := a.Process()
+	if p != nil {
 		p.link.AnnounceStop()
 	}
 	wasCanceled := a.s.Ends().IsCanceled
@@ -100,7 +101,7 @@ func (a *App) explainStop(stop func() error) error {
 	}
 	var stuck *supervisor.StuckError
 	if errors.As(err, &stuck) {
-		return fmt.Errorf("%w%s", err, stuck.State)
+		return fmt.Errorf("%w%s%s", err, p.alsoEnded(), stuck.State)
 	}
 	return err
 }

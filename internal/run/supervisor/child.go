@@ -30,6 +30,8 @@ type child struct {
 
 	hadOthers bool // the group had other processes when it was asked to stop
 	outlived  bool // other processes were still running when the child had exited
+
+	alsoEnded []string // see Incarnation.AlsoEnded
 }
 
 // terminate asks the group to stop. Where a program may ignore that, it kills the group after a
@@ -38,6 +40,9 @@ func (c *child) terminate() {
 	isStrict, signal := c.cfg.errorsFail(), c.cfg.stopSignal()
 	c.mu.Lock()
 	c.hadOthers = isStrict && c.group != nil && c.group.hasOthers()
+	if c.hadOthers {
+		c.alsoEnded = c.group.othersEndedBy(signal)
+	}
 	if c.group != nil && c.state == notAsked && c.group.terminate(signal) {
 		c.state, c.sent = asked, signal
 		if grace := c.cfg.stopGrace; grace > 0 {

@@ -135,6 +135,19 @@ func (in *Incarnation) FatalStop() FatalStop {
 	return stop
 }
 
+// AlsoEnded returns the request to stop, and the names of the other processes of the child's group that
+// it has ended. They are known only on Linux, and only with Config.ErrorsFail.
+func (in *Incarnation) AlsoEnded() (signal string, names []string) {
+	c := concurrent.Load(&in.child)
+	if c == nil {
+		return "", nil
+	}
+	signal = signalName(c.signal())
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return signal, c.alsoEnded
+}
+
 // MissedStop reports whether the incarnation is a child on Windows that has not handled a request
 // to stop and then exited. The code that it runs for SIGTERM on other systems is then untested.
 func (in *Incarnation) MissedStop() bool { return in.mayIgnoreStop() && !in.handledStop.Load() }
