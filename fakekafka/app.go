@@ -237,8 +237,9 @@ func (a *App) Stop() error {
 // then, until they time out, or until [Process.Expire]. Its ports stay reserved while the function
 // runs.
 //
-// A crash cuts off only the addresses of the [Process]. It fails the test if a function of [Cluster.Go]
-// has never used them, and a consumer has connected to the cluster's address since its start.
+// A crash cuts off only the addresses of the [Process]. If no incarnation of a function of [Cluster.Go]
+// has used them by the end of the test, and a consumer has connected to the cluster's address between
+// the start and the crash, the test fails.
 func (a *App) Crash() {
 	a.k.catchUp()
 	_ = a.withReplica(func(a *App) error {

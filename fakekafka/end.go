@@ -48,6 +48,7 @@ func (k *Cluster) reportEnd(unusedRules []string) {
 	for _, name := range unusedRules {
 		k.errorf("fakekafka: %s", name)
 	}
+	k.reportBypasses()
 	if k.tb.Failed() {
 		k.logFailureReport()
 	}

@@ -18,7 +18,7 @@ const (
 	DiagnosisRejectedRequest    DiagnosisKind = diagnose.RejectedRequest    // a batch or a member was rejected for another reason
 	DiagnosisRejectedConnection DiagnosisKind = diagnose.RejectedConnection // wrong protocol, certificate or credentials
 	DiagnosisDenied             DiagnosisKind = diagnose.Denied             // an ACL is missing
-	DiagnosisUnconnectedProcess DiagnosisKind = diagnose.UnconnectedProcess // a crashed process's clients probably use the cluster's address
+	DiagnosisUnconnectedProcess DiagnosisKind = diagnose.UnconnectedProcess // a crashed process has yet to connect; its clients probably use the cluster's address
 	DiagnosisMemoryFull         DiagnosisKind = diagnose.MemoryFull         // the command is out of memory, or was and has discarded a topic's records
 	DiagnosisDroppedDeadLetters DiagnosisKind = diagnose.DroppedDeadLetters // a share group archived records without writing their dead letters
 )

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -48,10 +49,72 @@ func TestDiagnosisOfCrashedProcessWithoutConnections(t *testing.T) {
 			app.Crash()
 			const message = `the crash of process "service" cut nothing off, because it never had a connection; ` +
 				`client "worker", which connected after its start and joined group "billing", probably belongs to it ` +
-				`and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS`
+				`and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS; ` +
+				`if that client is the test's own, wait until the process has connected, before or after the crash`
 			require.Equal(t, []fk.Diagnosis{{Kind: fk.DiagnosisUnconnectedProcess, Message: message, Group: "billing", ClientID: "worker"}}, unconnectedProcesses(k))
 			require.Equal(t, 1, strings.Count(tb.End(), message))
 		})
+	}
+}
+
+func TestCrashWithoutAConnectionIsJudgedAtTheEndOfTheTest(t *testing.T) {
+	t.Parallel()
+	connect := func(t *testing.T, k *fk.Cluster, app *fk.App) {
+		dialBroker(t, k, "worker", app.Process().Bootstrap()).Do(metadataRequest())
+	}
+	const once = `the crash of process "service" cut nothing off`
+	for name, c := range map[string]struct {
+		then func(*testing.T, *fk.Cluster, *fk.App)
+		want string
+	}{
+		"it stays down":            {func(*testing.T, *fk.Cluster, *fk.App) {}, once},
+		"it restarts":              {func(_ *testing.T, _ *fk.Cluster, app *fk.App) { app.Restart() }, once},
+		"the cluster closes":       {func(_ *testing.T, k *fk.Cluster, _ *fk.App) { k.Close() }, once},
+		"another process connects": {func(t *testing.T, k *fk.Cluster, _ *fk.App) { connect(t, k, k.Go("other", idleApp)) }, once},
+		"it crashes again": {func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Restart()
+			dialRaw(t, k, "auditor").Do(fetchFrom(0, 0, -1, k.Name("orders"), 0))
+			app.Crash()
+		}, `the 2 crashes of process "service" cut nothing off`},
+
+		"the next incarnation connects": {then: func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Restart()
+			connect(t, k, app)
+		}},
+		"only a middle incarnation connects": {then: func(t *testing.T, k *fk.Cluster, app *fk.App) {
+			app.Restart()
+			app.Restart()
+			connect(t, k, app)
+			app.Restart()
+		}},
+		"a new process with its name connects": {then: func(t *testing.T, k *fk.Cluster, _ *fk.App) { connect(t, k, startService(k)) }},
+	} {
+		for where, inScope := range map[string]bool{"cluster": false, "scope": true} {
+			t.Run(name+"/"+where, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					tb := faketb.New(t)
+					var k *fk.Cluster
+					if inScope {
+						k = fk.Start(t, fk.InMemoryNetwork()).Scope(tb, fk.Topic("orders", 1))
+					} else {
+						k = fk.Start(tb, fk.InMemoryNetwork(), fk.Topic("orders", 1))
+					}
+					app := startService(k)
+					dialRaw(t, k, "auditor").Do(fetchFrom(0, 0, -1, k.Name("orders"), 0))
+					app.Crash()
+					c.then(t, k, app)
+					require.False(t, tb.Failed())
+					if c.want == "" {
+						require.Empty(t, unconnectedProcesses(k))
+						require.Empty(t, tb.End())
+						return
+					}
+					failures := tb.End()
+					require.Contains(t, failures, c.want)
+					require.Equal(t, 1, strings.Count(failures, "cut nothing off"))
+				})
+			})
+		}
 	}
 }
 

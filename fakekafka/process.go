@@ -50,6 +50,7 @@ func (p *Process) Crash() { p.in.Crash() }
 // Cleanup registers fn to run when this incarnation has exited or crashed, before the next one
 // starts and before [App.Stop] returns. Use it for what the death of a real process causes, such as
 // releasing a database lock. Functions run in reverse order and must not call methods of the App.
+// A panic in fn fails the test, and the other functions still run.
 //
 // [App.Stop], [App.Crash] and a restart wait for fn. If it takes over a second, the test's log shows
 // where it was registered. The incarnation is already disconnected when fn runs, so a Kafka client
@@ -82,22 +83,27 @@ func (p *Process) Expire() {
 // InMemory reports whether the cluster was started with [InMemoryNetwork].
 func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }
 
-// cutOff disconnects the incarnation, and reports a crash that had nothing to disconnect.
+// cutOff disconnects the incarnation, and records a crash that had nothing to disconnect.
 func (p *Process) cutOff() {
 	k := p.app.k
 	p.link.CutOff()
-	if !p.in.Crashed() || k.isAborting() {
-		return
+	if p.in.Crashed() && !k.isAborting() {
+		// The crash of a child kills its clients. A search or servicetest can crash a process before it connects.
+		isTestsOwnCrash := !k.hasFaults() && k.core.Options.Harness == nil
+		p.link.Crashed(isTestsOwnCrash && !p.app.isChild)
 	}
-	text := p.link.Crashed()
-	// The crash of a child kills its clients. A search or servicetest can crash a process before it connects.
-	isTestsOwnCrash := !k.hasFaults() && k.core.Options.Harness == nil
-	switch {
-	case text == "" || k.tb == nil:
-	case isTestsOwnCrash && !p.in.HasChild():
-		k.errorf("fakekafka: %s\n    if that client is the test's own, wait until the process has connected, or use Stop", text)
-		k.waits.TestFailed()
-	default:
-		k.logUnchecked(p.Name(), "%s", text)
+}
+
+// reportBypasses reports, at the test's end, the crashed processes that have never used their addresses.
+func (k *Cluster) reportBypasses() {
+	k.tb.Helper()
+	for _, b := range k.embeddedNow().Processes.Bypasses() {
+		switch {
+		case b.Scope != k.core.Prefix:
+		case b.FailsTest:
+			k.errorf("fakekafka: %s", b.Message)
+		default:
+			k.tb.Log("fakekafka: " + b.Message)
+		}
 	}
 }

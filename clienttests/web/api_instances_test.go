@@ -147,6 +147,20 @@ func testInstanceCrashes(t *testing.T, b *broker) {
 	b.passes("wait/idle", "")
 }
 
+func testCrashWithoutAConnection(t *testing.T, b *broker) {
+	b.instance("a")
+	b.service(1)
+	b.awaitStable("billing", 1)
+	b.act("instances/a/crash")
+	b.act("instances/a/crash")
+	b.fails("check/faults", "", `^the crash of process "a" cut nothing off[^\n]*the instance's own bootstrap address[^\n]*$`)
+
+	again := b.instance("a")
+	b.fails("check/faults", "", "cut nothing off")
+	require.NoError(t, again.client().ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr())
+	b.passes("check/faults", "")
+}
+
 func testInvalidInstances(t *testing.T, b *broker) {
 	for _, name := range []string{"a%00", "a%0A", "%FF", strings.Repeat("n", 256)} {
 		require.Contains(t, b.send(400, "POST", "instances/"+name, "{}"), "at most 255 bytes")

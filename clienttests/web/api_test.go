@@ -23,6 +23,7 @@ func TestAPI(t *testing.T) {
 		"instance stops": testInstanceStopsInOneRebalance, "instance's deferred leaves": testEndOfAStopAppliesItsLeaves,
 		"instance restarts": testInstanceRestarts, "instance without a leave": testRestartRemovesAMemberThatDidNotLeave,
 		"instance names":   testInstanceNameStandsForItsMembers,
+		"unused address":   testCrashWithoutAConnection,
 		"instance crashes": testInstanceCrashes, "bad instances": testInvalidInstances, "expect members": testExpectMembers,
 		"expectation is deleted": testDeletingAnExpectationKeepsOtherControls, "admit": testAdmit,
 		"restart precedes":        testRestartedInstancePrecedesAReturningClient,

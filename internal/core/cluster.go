@@ -97,8 +97,6 @@ type Link interface {
 	Stopped()
 	StartAgain()
 	KeepPorts()
-	// Crashed explains why the crash of the incarnation has cut nothing off, or returns "".
-	Crashed() string
 }
 
 // EventProcess is the kind of event that reports the start or the end of a process.

@@ -78,5 +78,6 @@ def timeline(broker: Broker) -> str:
     with suppress(*_ERRORS):
         lines = broker.get("timeline.txt?last=200").splitlines()
         lines += [d["message"] for d in broker.get("diagnoses")["diagnoses"]]
-        lines += unused_faults(broker._api)
+        # A crash that has cut nothing off is a diagnosis too.
+        lines += [line for line in unused_faults(broker._api) if line not in lines]
     return "\n".join(lines)

@@ -52,8 +52,8 @@ class Instance:
         Broker.instance starts this name again with a new address. A consumer that
         commits automatically can block when it is closed afterwards.
 
-        It fails if no client has ever used the instance's address, and a consumer has
-        connected to the cluster's since its start.
+        The test fails at its end if no client has used an address of this name by then,
+        and a consumer has connected to the cluster's between the start and the crash.
         """
         self._api.call("POST", self._path + "/crash")
 

@@ -196,18 +196,23 @@ def test_a_blocking_fast_forward_may_expire_a_crashed_instance(
         assert group.assignment() == {}
 
 
-def test_a_crash_without_a_connection_fails(
+def test_a_crash_without_a_connection_counts_until_a_restart_connects(
     kafka: Broker, recwarn: pytest.WarningsRecorder
 ) -> None:
     a = kafka.instance("a")
     with polling(kafka, "x"):
         kafka.group("billing").wait_stable(1, timeout=LONG)
-        with pytest.raises(AssertionError, match="instance's own bootstrap address"):
-            a.crash()
+        a.crash()
         kafka.instance("later").crash()  # the consumer cannot be its own
     (diagnosis,) = kafka.get("diagnoses")["diagnoses"]
     assert diagnosis["kind"] == "unconnected-process"
     assert "instance's own bootstrap address" in diagnosis["message"]
+    with pytest.raises(AssertionError, match="instance's own bootstrap address"):
+        kafka.get("check/faults")
+
+    producer = Producer({"bootstrap.servers": kafka.instance("a").bootstrap})
+    producer.list_topics(timeout=LONG)
+    assert kafka.get("diagnoses")["diagnoses"] == []
     assert not recwarn.list
 
 

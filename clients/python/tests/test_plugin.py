@@ -280,6 +280,40 @@ def test_dropping_a_client_that_never_connects_fails_only_that_test(
     assert "did nothing" in reports["test_misspelled"][1]
 
 
+def test_a_crash_that_cuts_nothing_off_fails_only_that_test(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import fakekafka, pytest
+        from confluent_kafka import Consumer, Producer
+
+        @pytest.fixture(scope="module")
+        def kafka():
+            with fakekafka.start("-topic", "orders") as broker: yield broker
+
+        def crash(kafka, group):
+            a = kafka.instance("a")
+            client = Consumer(kafka.confluent_config("x", {"group.id": group, "auto.offset.reset": "earliest"}))
+            client.subscribe(["orders"])
+            kafka.topic("orders").produce("x")
+            assert client.poll(60).value() == b"x"
+            a.crash()
+            client.close()
+
+        def test_first(kafka): crash(kafka, "first")
+        def test_unrelated(kafka): pass
+        def test_again(kafka): crash(kafka, "again")
+        def test_producer(kafka):
+            crash(kafka, "own")
+            Producer({"bootstrap.servers": kafka.instance("a").bootstrap}).list_topics(timeout=60)
+    """
+    reports = failures(source, 2)
+    assert set(reports) == {"test_first", "test_again"}
+    for _, message, timeline in reports.values():
+        assert "cut nothing off" in message
+        assert timeline.count("cut nothing off") == 1
+
+
 def test_a_hold_that_blocks_fails_beside_a_fixtures_fault(
     failures: Callable[[str, int], Reports],
 ) -> None:

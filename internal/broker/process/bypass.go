@@ -11,19 +11,22 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // This file finds the processes whose clients use the cluster's address instead of the process's.
 // A crash does not cut such clients off, so the test checks a clean shutdown by mistake.
 
-// Bypass is a crashed process that never had a connection, and the client that probably belongs to it.
+// Bypass is a crashed process that has had no connection so far, and the client that probably belongs
+// to it. A producer connects only at its first write, so a later incarnation can still refute a Bypass.
 type Bypass struct {
 	Scope, ClientID, Message string
 	Group                    string // "" for a consumer without a group
-}
+	FailsTest                bool   // if it remains until the test's end
 
-// maxBypasses limits the bypasses that the registry remembers.
-const maxBypasses = 100
+	latest  *transport.Owner // the latest incarnation with the process's name
+	crashes int
+}
 
 // newcomer is whether a connection has sent a JoinGroup without a member ID, and has yet to join.
 type newcomer bool
@@ -83,33 +86,72 @@ func (reg *Registry) noteOutsider(r *transport.Request, scope, group string) {
 	}
 }
 
-// Crashed must be called when a crash ends the incarnation. It returns the message of its Bypass,
-// or "".
-func (l *Link) Crashed() string {
+// Crashed must be called once when a crash ends the incarnation. It records the Bypass, if there is one.
+func (l *Link) Crashed(failsTest bool) {
 	reg := l.reg
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	if l.suspect == nil || l.connectedBefore || l.HasConnected() {
-		return ""
+		return
 	}
-	b := *l.suspect
-	consumed := "fetched records"
+	b := reg.bypassOf(l.owner.FullName)
+	if b == nil {
+		b = new(*l.suspect)
+		b.latest = l.owner
+		reg.bypasses = append(reg.bypasses, b)
+	}
+	b.FailsTest = b.FailsTest || failsTest
+	b.crashes++
+	b.Message = b.describe(reg.Audience)
+}
+
+// describe counts the crashes, because the helpers of the HTTP API skip a line that an earlier test had.
+func (b *Bypass) describe(audience textfmt.Audience) string {
+	crashes, consumed := "crash", "fetched records"
+	if b.crashes > 1 {
+		crashes = fmt.Sprint(b.crashes, " crashes")
+	}
 	if b.Group != "" {
 		consumed = fmt.Sprintf("joined group %q", b.Group)
 	}
-	b.Message = fmt.Sprintf("the crash of process %q cut nothing off, because it never had a connection; client %q, which connected after its start and %s, %s",
-		display.Bounded(l.owner.Name), b.ClientID, consumed, reg.Audience.Pick(
-			"probably belongs to it and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS",
-			"probably belongs to it and uses the cluster's address: give it the instance's own bootstrap address"))
-	if !slices.Contains(reg.bypasses, b) {
-		reg.bypasses = append(reg.bypasses[max(0, len(reg.bypasses)+1-maxBypasses):], b)
-	}
-	return b.Message
+	return fmt.Sprintf("the %s of process %q cut nothing off, because it never had a connection; "+
+		"client %q, which connected after its start and %s, probably belongs to it and uses %s; "+
+		"if that client is the test's own, wait until the process has connected, before or after the crash",
+		crashes, display.Bounded(b.latest.Name), b.ClientID, consumed, audience.Pick(
+			"k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS",
+			"the cluster's address: give it the instance's own bootstrap address"))
 }
 
-// Bypasses returns the latest bypasses, oldest first.
-func (reg *Registry) Bypasses() []Bypass {
+// followBypass lets a new incarnation refute the Bypass of its name. The name decides, because a test
+// may start a process again in place of a restart. The caller holds Registry.mu.
+func (l *Link) followBypass() {
+	if b := l.reg.bypassOf(l.owner.FullName); b != nil {
+		b.latest = l.owner
+	}
+}
+
+// bypassOf returns the Bypass of a process, or nil. The caller holds Registry.mu.
+func (reg *Registry) bypassOf(fullName string) *Bypass {
+	reg.dropRefutedBypasses()
+	for _, b := range reg.bypasses {
+		if b.latest.FullName == fullName {
+			return b
+		}
+	}
+	return nil
+}
+
+func (reg *Registry) dropRefutedBypasses() {
+	reg.bypasses = slices.DeleteFunc(reg.bypasses, func(b *Bypass) bool { return b.latest.Connected.Load() })
+}
+
+// Bypasses returns the bypasses that no incarnation has refuted, oldest first.
+func (reg *Registry) Bypasses() (all []Bypass) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	return slices.Clone(reg.bypasses)
+	reg.dropRefutedBypasses()
+	for _, b := range reg.bypasses {
+		all = append(all, *b)
+	}
+	return all
 }

@@ -54,7 +54,7 @@ type Registry struct {
 	unreleased   map[memberKey]*unreleased
 	latest       map[*transport.Owner]*Link // of each running application; see also finishedUnconnected
 	quits        []*Link                    // see quits.go
-	bypasses     []Bypass
+	bypasses     []*Bypass
 }
 
 type memberKey struct{ group, id string }

@@ -63,6 +63,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 		l.connectedBefore = previous.connectedBefore || previous.HasConnected()
 	}
 	reg.latest[l.owner] = l
+	l.followBypass()
 	l.limitAt = time.Now().Add(s.StartLimit)
 	l.limit = time.AfterFunc(s.StartLimit, func() {
 		reg.mu.Lock()

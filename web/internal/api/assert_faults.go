@@ -39,11 +39,11 @@ func (s *server) waitFaultCount(r *http.Request) (any, error) {
 // ownLocation matches the source location of a rule that this package has created.
 var ownLocation = regexp.MustCompile(`(?m); the rule is at faults\.go:\d+$`)
 
-// checkFaults reports the rules that never acted, as the end of a Go test does.
+// checkFaults reports the rules that never acted and the crashes that cut nothing off, as the end of a Go test does.
 func (s *server) checkFaults(r *http.Request) (any, error) {
 	const maxListed = 100
 	_, err := s.assert(r, parseQuery(r, "timeout"), func(tb testing.TB) {
-		unused := s.core.UnusedRules()
+		unused := append(s.core.UnusedRules(), s.ineffectiveCrashes()...)
 		if more := len(unused) - maxListed; more > 0 {
 			unused = append(unused[:maxListed], fmt.Sprintf("… and %d more", more))
 		}

@@ -153,18 +153,21 @@ func (s *server) endStop(in *instance) error {
 	return nil
 }
 
-// crashInstance fails, as App.Crash does, if the instance's clients seem to use the cluster's address.
 func (s *server) crashInstance(in *instance) error {
-	wasRunning := !in.crashed
 	in.stopping, in.crashed = false, true
 	s.link(in).KeepPorts()
 	in.app.Crash()
-	if wasRunning {
-		if text := s.link(in).Crashed(); text != "" {
-			return conflict(errors.New(text))
+	return nil
+}
+
+// ineffectiveCrashes describes the crashed instances whose clients seem to use the cluster's address.
+func (s *server) ineffectiveCrashes() (lines []string) {
+	for _, b := range s.core.Embedded().Processes.Bypasses() {
+		if b.FailsTest && b.Scope == s.core.Prefix {
+			lines = append(lines, b.Message)
 		}
 	}
-	return nil
+	return lines
 }
 
 // endStops ends the stops of all instances.

@@ -1060,8 +1060,8 @@ paths:
       operationId: crashInstance
       summary: Cut an instance off, so that it cannot flush, commit or leave
       description: |
-        Its members and open transactions remain until they time out, or until it is started again. The status is 409
-        if no client has ever used its address, and a consumer has connected to the cluster's since its start.
+        Its members and open transactions remain until they time out, or until it is started again.
+        check/faults reports a crash that has cut nothing off.
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "204": {description: "Its connections are closed, and its address no longer works."}
@@ -1162,6 +1162,8 @@ paths:
       description: |
         Removed rules count too. The holds of steps do not.
         The check also fails after dropping the connections of a client that has never sent a request.
+        It fails too if no client has ever used an address of a crashed instance, and a consumer has connected to the
+        cluster's address between the instance's start and its crash.
       responses:
         "200": {$ref: "#/components/responses/Passed"}
         4XX: {$ref: "#/components/responses/Error"}
