@@ -191,7 +191,7 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	return nil, t.mismatchError(e, search, t.explain(err, w))
 }
 
-// isAbandoned reports whether the producer of a record in an open transaction has crashed. The record
+// isAbandoned reports whether the producer of a record in an open transaction has ended. The record
 // may be nil. It runs on the loop.
 func (k *Cluster) isAbandoned(r *match.Record) bool {
 	return r != nil && !k.IsReal() && slices.Contains(k.embedded().Txns.AbandonedProducers(), r.Producer)

@@ -2,20 +2,21 @@ package coordinator
 
 import "github.com/fakekafka/fakekafka/internal/collections/concurrent"
 
-// AbandonedProducers returns the producer IDs of the ongoing transactions whose instance has crashed
-// or failed. Nothing can commit those. It runs on the loop.
+// AbandonedProducers returns the producer IDs of the ongoing transactions whose instance has ended,
+// in whichever way. Nothing can commit those. It runs on the loop.
 func (tc *Transactions) AbandonedProducers() (ids []int64) {
 	tc.each(func(sh *txnShard) {
 		for id := range sh.ongoing {
-			owner := tc.producers[id].owner
-			if owner == nil {
-				continue
-			}
-			if end := concurrent.Load(&owner.End); end != nil && end.Crashed {
+			if tc.producers[id].hasEnded() {
 				d, _ := sh.Describe(id)
 				ids = append(ids, d.Producer.ID)
 			}
 		}
 	})
 	return ids
+}
+
+// hasEnded reports whether the producer's instance has ended since its last request.
+func (p producer) hasEnded() bool {
+	return p.owner != nil && (concurrent.Load(&p.owner.End) != nil || p.stops < p.owner.Stops.Load())
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
 	"github.com/fakekafka/fakekafka/internal/kafka/transactions"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -33,7 +32,7 @@ func (tc *Transactions) txnStep(r *transport.Request, id string, step func(tc *T
 		}
 		c, fx := step(tc, sh)
 		if wire.Code(c) == wire.None {
-			tc.producers[id] = producer{display.Bounded(r.ClientID), r.Session.Owner, r.Session.ID}
+			tc.producers[id] = producerOf(r)
 		}
 		if wire.Code(c) == wire.CoordinatorNotAvailable && sh.log.UnderMinISR() {
 			reason = "in " + sh.log.Topic + " (see transaction.state.log.min.isr), " + sh.log.ExplainMinISR()

@@ -37,6 +37,15 @@ type producer struct {
 	client string           // shortened by display.Bounded
 	owner  *transport.Owner // nil unless it is a supervised process
 	conn   uint64
+	stops  uint64 // of owner, at that request
+}
+
+func producerOf(r *transport.Request) producer {
+	p := producer{client: display.Bounded(r.ClientID), owner: r.Session.Owner, conn: r.Session.ID}
+	if p.owner != nil {
+		p.stops = p.owner.Stops.Load()
+	}
+	return p
 }
 
 // fullName returns the name by which a test pauses the client.

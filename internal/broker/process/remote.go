@@ -6,7 +6,10 @@ package process
 // Stopped ends a stop after the instance's clients have closed. The waits then ignore the instance
 // until it joins a group, or until StartAgain.
 func (l *Link) Stopped() {
-	l.Drain() // some clients close without waiting for the response to their leave
+	l.Drain()           // some clients close without waiting for the response to their leave
+	if !l.connected() { // otherwise a live client may yet commit its transactions
+		l.owner.Stops.Add(1)
+	}
 	l.EndStop()
 	l.reg.mu.Lock()
 	l.limit.Stop()

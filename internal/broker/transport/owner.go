@@ -40,6 +40,8 @@ type Owner struct {
 	Replaced atomic.Bool
 	// Restarts counts how often the test has started such a process again at the same addresses.
 	Restarts atomic.Uint64
+	// Stops counts how often the test has stopped such a process, and no connection was left.
+	Stops atomic.Uint64
 	// End is set once the history has the end of the incarnation.
 	End concurrent.Pointer[OwnerEnd]
 
