@@ -17,6 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
 const (
@@ -45,6 +47,11 @@ type cluster struct {
 	// mayHaveACLs returns the result of askForAuthorizer, which it calls at most once.
 	mayHaveACLs func() bool
 
+	// clearing guards cleared, which has the offsets that DeleteRecordsTo has deleted. It is held during
+	// a deletion, so that no assertion sees the one without the other.
+	clearing sync.RWMutex
+	cleared  map[clearedKey][]ledger.Span
+
 	mu      sync.Mutex
 	created map[string]creation // by topic name
 	failure error
@@ -59,7 +66,7 @@ func connect(seeds []string, opts []kgo.Opt) (*cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s=%s: %w", EnvBootstrap, strings.Join(seeds, ","), err)
 	}
-	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string]creation{}}
+	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string]creation{}, cleared: map[clearedKey][]ledger.Span{}}
 	c.mayHaveACLs = sync.OnceValue(c.askForAuthorizer)
 	var resp *kmsg.MetadataResponse
 	err = c.retry(func(ctx context.Context) error {

@@ -1,11 +1,13 @@
 package realkafka_test
 
 import (
+	"cmp"
 	"context"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
@@ -29,7 +31,18 @@ func TestRequireNoMoreSaysWhatWasHidden(t *testing.T) {
 
 	topic.Produce(fk.KV("b", "1"))
 	topic.DeleteRecords(0, -1)
-	require.Contains(t, outcome(t, topic.RequireNoMore), "has been deleted, and may have held an unmatched record")
+	require.Empty(t, outcome(t, topic.RequireNoMore), "the test itself has deleted the record")
+	topic.Produce(fk.KV("b", "1"))
+	topic.RequireRecords(t, fk.AtMostOnce(fk.KV("b", "1")))
+
+	topic.Produce(fk.KV("c", "1"))
+	deleted, err := kadm.NewClient(client(t, k)).DeleteRecords(t.Context(), kadm.OffsetsList{{Topic: "hidden", At: -1}}.Offsets())
+	require.NoError(t, cmp.Or(err, deleted.Error()))
+	const hidden = "offset 4 of partition 0 has been deleted, and may have held an unmatched record"
+	require.Contains(t, outcome(t, topic.RequireNoMore), hidden)
+	topic.Produce(fk.KV("d", "1"))
+	topic.DeleteRecords(0, -1)
+	require.Contains(t, outcome(t, topic.RequireNoMore), hidden)
 }
 
 // The cleaner of a real cluster cannot be run on demand, so this test connects to an embedded one.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -97,18 +96,6 @@ func (c *cluster) OffsetAt(topic string, partition int32, at time.Time) (int64, 
 		return c.offset(topic, partition, latest, readUncommitted)
 	}
 	return offset, err
-}
-
-func (c *cluster) DeleteRecordsTo(topic string, partition int32, offset int64) error {
-	if err := c.checkOurs(topic, partition); err != nil {
-		return err
-	}
-	return c.retry(func(ctx context.Context) error {
-		var before kadm.Offsets
-		before.AddOffset(topic, partition, offset, -1)
-		resp, err := c.admin.DeleteRecords(ctx, before)
-		return cmp.Or(err, resp.Error())
-	})
 }
 
 // Revision implements match.Source. Only Extent shows a change on a real cluster.

@@ -23,14 +23,14 @@ func (c *Cluster) ApplyRetention() {
 			oldest := time.UnixMilli(max(c.k.Now().UnixMilli()-ms, 0))
 			for _, p := range info.Partitions {
 				if offset, err := t.OffsetAt(p.Partition, oldest); err == nil {
-					_ = t.DeleteRecords(p.Partition, offset)
+					_ = expire(c.k, info.Name, p.Partition, offset)
 				}
 			}
 		}
 		if limit >= 0 {
 			for _, p := range info.Partitions {
 				if offset, err := tailStart(c.k, info.Name, p.Partition, limit); err == nil {
-					_ = t.DeleteRecords(p.Partition, offset)
+					_ = expire(c.k, info.Name, p.Partition, offset)
 				}
 			}
 		}

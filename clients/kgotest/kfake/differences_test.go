@@ -26,6 +26,19 @@ func TestFakekafkaIsTheSameCluster(t *testing.T) {
 	})
 }
 
+func TestAssertionsCountExpiredRecordsButNotDeletedOnes(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		noMore := func() error { return r.Fakekafka().Topic("t").Has(t.Context(), fakekafka.AnyOrder()) }
+		r.produce(produceRequest("t", "deleted", time.Now(), 0))
+		must(t, r.DeleteRecords("t", 0, -1))
+		must(t, noMore())
+
+		r.produce(produceRequest("t", "expired", time.Now().Add(-30*24*time.Hour), 0))
+		r.ApplyRetention()
+		equal(t, strings.Contains(fmt.Sprint(noMore()), "offset 1, deleted"), true)
+	})
+}
+
 // kfake's AddNode elects new leaders. Ours does not, as docs/migrating.md says.
 func TestAddedNodeLeadsOnlyAfterAShuffle(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {

@@ -56,6 +56,11 @@ func tailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64)
 	return core.Of(k).Embedded().Meta.TailStart(topic, partition, bytes)
 }
 
+// expire deletes a partition's records before an offset. Assertions count them, as after any retention.
+func expire(k *fakekafka.Cluster, topic string, partition int32, before int64) error {
+	return core.Of(k).Embedded().Meta.ExpireRecordsTo(topic, partition, before)
+}
+
 // asFault makes a rule without an action select requests as a fault of kfake does. The rule also
 // meets the earlier calls with these IDs, which must not have passed their rules yet, and each fetch
 // that is waiting.

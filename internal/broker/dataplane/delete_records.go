@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -59,7 +60,11 @@ func (h *Handler) deleteUpTo(r *transport.Request, topic string, index int32, of
 		return -1, wire.NotLeaderOrFollower
 	}
 	low := int64(-1)
-	code := p.UpdateStart(fmt.Sprintf("a DeleteRecords request of client %q", display.Bounded(r.ClientID)), func(l *partitionlog.Log) wire.Code {
+	by := metadata.Deleter{
+		Name:   fmt.Sprintf("a DeleteRecords request of client %q", display.Bounded(r.ClientID)),
+		IsTest: r.Session.Owner == nil, // a client outside every instance cannot be told from the test's
+	}
+	code := p.UpdateStart(by, func(l *partitionlog.Log) wire.Code {
 		var code int16
 		low, code = l.DeleteRecords(offset)
 		return wire.Code(code)

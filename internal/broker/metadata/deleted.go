@@ -87,13 +87,23 @@ func (l Locked) WithoutMarkers(s ledger.Span, readCommitted bool) []ledger.Span 
 }
 
 // DeletedRecords returns, in order, the offsets of the records that have been deleted or compacted
-// away, and of which the partition has no copy. It examines the log only from an offset on. With
-// readCommitted it omits aborted records.
+// away, and of which the partition has no copy. It examines the log only from an offset on. It omits
+// the records that the test itself has deleted, and with readCommitted the aborted ones.
 func (p *Partition) DeletedRecords(from int64, readCommitted bool) []ledger.Span {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	from = max(from, p.removed.from)
-	return p.unknownOffsets(from, p.undeliveredIn(ledger.Span{From: from, To: p.log.End()}, readCommitted))
+	undelivered := p.undeliveredIn(ledger.Span{From: from, To: p.log.End()}, readCommitted)
+	return p.unknownOffsets(from, append(undelivered, p.removed.cleared...))
+}
+
+// heldOffsets returns, in no particular order, the parts of a range of the log that compaction has not
+// removed. The caller holds p.mu.
+func (p *Partition) heldOffsets(s ledger.Span) []ledger.Span {
+	if !p.mayHaveGaps {
+		return []ledger.Span{s}
+	}
+	return slices.AppendSeq(p.markersIn(s), ledger.RecordsIn(p.log, s, false))
 }
 
 // unknownOffsets returns, in order, the offsets from one on that are neither in the log, nor among the
@@ -102,8 +112,7 @@ func (p *Partition) unknownOffsets(from int64, known []ledger.Span) (unknown []l
 	start, end := max(from, p.log.LogStart()), p.log.End()
 	switch {
 	case p.mayHaveGaps && start < end:
-		inLog := ledger.Span{From: start, To: end}
-		known = slices.AppendSeq(append(known, p.markersIn(inLog)...), ledger.RecordsIn(p.log, inLog, false))
+		known = append(known, p.heldOffsets(ledger.Span{From: start, To: end})...)
 	case start == from:
 		return nil
 	default:

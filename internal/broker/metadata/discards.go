@@ -34,11 +34,21 @@ func (p *Partition) noteDeleted(oldStart int64, by string) {
 	}
 }
 
-// UpdateStart is Update for a function that deletes the oldest records. by names who has asked for that.
-func (p *Partition) UpdateStart(by string, fn func(*partitionlog.Log) wire.Code) wire.Code {
+// Deleter is what has asked for a deletion.
+type Deleter struct {
+	Name   string // for messages
+	IsTest bool   // assertions do not count the records
+}
+
+// UpdateStart is Update for a function that deletes the oldest records.
+func (p *Partition) UpdateStart(by Deleter, fn func(*partitionlog.Log) wire.Code) wire.Code {
 	return p.Update(func(l *partitionlog.Log) wire.Code {
-		defer p.noteDeleted(l.LogStart(), by)
-		defer p.beginRemoval()()
+		defer p.noteDeleted(l.LogStart(), by.Name)
+		if by.IsTest {
+			defer p.beginClearing()()
+		} else {
+			defer p.beginRemoval()()
+		}
 		return fn(l)
 	})
 }
@@ -55,5 +65,7 @@ func retentionText(c partitionlog.Config) string {
 	return "retention: " + strings.Join(limits, "; ")
 }
 
-// byCall names a call of the Go API or the HTTP API, for noteDeleted.
-func (st *Store) byCall() string { return st.Audience.Pick("the test", "a request to the HTTP API") }
+// byCall describes a call of the Go API or the HTTP API.
+func (st *Store) byCall() Deleter {
+	return Deleter{Name: st.Audience.Pick("the test", "a request to the HTTP API"), IsTest: true}
+}

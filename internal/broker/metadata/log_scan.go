@@ -142,6 +142,9 @@ func decodedSize(r *partitionlog.Record) int {
 
 // Extent returns the log start offset, the last stable offset, and the high watermark or the offset after the
 // last record that is not a transaction marker, whichever is larger. See Truncations for the last result.
+//
+// Unlike Kafka's, this last stable offset stays below the log start while a transaction has deleted
+// records, because assertions must read their copies again once it has ended.
 func (p *Partition) Extent() (start, stable, end int64, truncations []int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -152,7 +155,11 @@ func (p *Partition) Extent() (start, stable, end int64, truncations []int64) {
 	if end = p.log.HighWatermark(); end < p.log.End() {
 		end = p.endOfRecords(end)
 	}
-	return p.log.LogStart(), p.log.LastStable(), end, truncations
+	stable = p.log.LastStable()
+	if open := p.log.OpenTransactions(); len(open) > 0 {
+		stable = min(stable, open[0].FirstOffset)
+	}
+	return p.log.LogStart(), stable, end, truncations
 }
 
 // endOfRecords requires p.mu.

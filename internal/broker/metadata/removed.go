@@ -17,7 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// This file keeps copies of the records that retention, compaction and DeleteRecords remove. Only
+// This file keeps copies of the records that retention, compaction and instances remove. Only
 // the assertions that prove the absence of a record read them.
 
 // The copies of a cluster take at most maxRemovedBytes, and at most 1/removedShare of a memory limit.
@@ -34,6 +34,8 @@ type removedLog struct {
 	// from is the first offset whose deletion concerns assertions. The earlier ones precede the
 	// cluster's start or an EmptyTopic.
 	from int64
+	// cleared has, in order, the later offsets that the test itself has deleted; see cleared.go.
+	cleared []ledger.Span
 }
 
 // removedRecord is the copy of a record or of a transaction marker.

@@ -95,6 +95,7 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 	p.input.truncate(end)
 	p.forgetUndelivered(end)
 	p.forgetRemoved(end)
+	p.forgetCleared(end)
 	p.removed.from = min(p.removed.from, end)
 	if !s.uncleanlyElected {
 		p.rewriteMarkers(now, reopened)

@@ -175,15 +175,24 @@ func isInOpen(r partitionlog.Record, open []partitionlog.OpenTransaction) bool {
 	})
 }
 
-// DeleteRecordsTo moves a partition's log start to an offset, as a DeleteRecords request does. -1
-// means the end of the log.
+// DeleteRecordsTo moves a partition's log start to an offset, as a DeleteRecords request of the test
+// does. -1 means the end of the log.
 func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
+	return st.deleteRecordsTo(name, index, offset, st.byCall())
+}
+
+// ExpireRecordsTo is DeleteRecordsTo for a retention that does not wait for whole segments.
+func (st *Store) ExpireRecordsTo(name string, index int32, offset int64) error {
+	return st.deleteRecordsTo(name, index, offset, Deleter{Name: "retention"})
+}
+
+func (st *Store) deleteRecordsTo(name string, index int32, offset int64, by Deleter) error {
 	p, err := st.findPartition(name, index)
 	if err != nil {
 		return err
 	}
 	var end, high int64
-	code := p.UpdateStart(st.byCall(), func(l *partitionlog.Log) wire.Code {
+	code := p.UpdateStart(by, func(l *partitionlog.Log) wire.Code {
 		end, high = l.End(), l.HighWatermark()
 		_, code := l.DeleteRecords(offset)
 		return wire.Code(code)
@@ -207,8 +216,8 @@ func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
 }
 
 // EmptyTopic deletes all records that consumers can read, and frees their segments. Unlike a
-// DeleteRecords request, it also accepts a compacted topic, and assertions no longer count those
-// records.
+// DeleteRecords request, it also accepts a compacted topic, and assertions no longer count the
+// records that were removed earlier.
 func (st *Store) EmptyTopic(name string) error {
 	return st.onTopics(func(*Snapshot) error {
 		t, err := st.FindTopic(name)
