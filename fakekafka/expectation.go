@@ -35,10 +35,10 @@ func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLea
 // satisfies it, so wait first, for example with [Cluster.AwaitIdle]. RequireNoMore accepts a first
 // copy that arrives later, but not a second, even if another assertion has matched it.
 //
-// Records that have been deleted or compacted away count too. It waits for an open transaction that
-// has a copy, as RequireNoMore does. It fails with "cannot check" if a duplicate may be hidden from
-// it, as when an expected record cannot match as it is written. docs/reference/edge-cases.md lists
-// the cases.
+// It counts removed records, and waits for an open transaction that has a copy, as
+// [TopicHandle.RequireNoMore] does. It fails with "cannot check" if a duplicate may be hidden from it,
+// as when no expected record matches while two unmatched records are equal.
+// docs/reference/edge-cases.md lists the cases.
 //
 // An assertion that passes marks the records that it has found, so a later assertion cannot match
 // them. To combine AtMostOnce with [AtLeastOnce], assert AtLeastOnce first.

@@ -87,9 +87,7 @@ var discards = map[string]discard{
 		cause: `offset 0 of $topic-0 was deleted by a DeleteRecords request of client "janitor"`, ofInput: true, ofAwaited: true,
 		happen: func(t *testing.T, k *fk.Cluster, topic string) {
 			k.Topic(topic).Produce(fk.V("a"))
-			req := versioned(kmsg.NewPtrDeleteRecordsRequest(), 2)
-			req.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: k.Name(topic), Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 1}}}}
-			dialLeader(t, k, "janitor", topic).Do(req)
+			dialLeader(t, k, "janitor", topic).deleteRecords(k.Name(topic), 0, 1)
 		},
 	},
 	"compaction": {

@@ -76,6 +76,9 @@ func (r Record) pattern() match.Pattern {
 		HasPartition: r.namesPartition(),
 		ByField:      r.namesPartition() && !r.hasPartition,
 	}
+	if r.Offset != r.readAt {
+		p.Offset = r.Offset
+	}
 	if r.Headers != nil {
 		p.Headers = make([]match.Header, len(r.Headers))
 		for i, h := range r.Headers {

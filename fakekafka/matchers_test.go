@@ -188,3 +188,36 @@ func TestPartitionField(t *testing.T) {
 	topic.Produce(read.On(1))
 	require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, fk.AtMostOnce(read)) }), "at most once")
 }
+
+func TestOffsetField(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("o", 1), fk.Topic("copy", 1))
+	topic := k.Topic("o")
+	at := func(offset int64) fk.Record { return fk.Record{Value: []byte("a"), Offset: offset} }
+	topic.Produce(at(5), at(5), at(5), at(5)) // at the offsets 0 to 3
+	read := topic.Records()[3]
+
+	changed := read
+	changed.Offset = 7
+	for _, expect := range []func(...fk.Record) fk.Expectation{fk.InOrder, fk.PerKey, fk.AnyOrder, fk.AtLeastOnce} {
+		for _, want := range []fk.Record{at(7), changed} {
+			require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, expect(want)) }),
+				"the Offset field requires offset 7; leave it 0 to accept any")
+		}
+	}
+	require.ErrorContains(t, topic.Has(t.Context(), fk.AtMostOnce(at(1))), "a duplicate has another offset, so leave the Offset field 0")
+	require.ErrorContains(t, topic.Has(t.Context(), fk.AtMostOnce(at(0))), "3 duplicates")
+	require.ErrorContains(t, topic.Has(t.Context(), fk.AtMostOnce(read)), "duplicates")
+
+	require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, fk.AnyOrder(at(2), at(2))) }), "1 of 2 matched")
+	var offsets []int64
+	for _, r := range topic.AwaitMatches(t, fk.AnyOrder(at(2), at(0), at(1))) {
+		offsets = append(offsets, r.Offset)
+	}
+	require.Equal(t, []int64{2, 0, 1}, offsets)
+	topic.RequireRecords(t, fk.InOrder(at(3)))
+
+	// A record that was read brings no offset with it.
+	k.Topic("copy").Produce(read, read)
+	k.Topic("copy").RequireRecords(t, fk.InOrder(read, read.At(time.Time{})))
+}

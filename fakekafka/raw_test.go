@@ -94,6 +94,13 @@ func (x *rawTxn) end(commit bool) {
 	require.Zero(x.r.t, x.r.Do(end).(*kmsg.EndTxnResponse).ErrorCode)
 }
 
+// deleteRecords sends a DeleteRecords request, which must succeed.
+func (r *raw) deleteRecords(topic string, partition int32, before int64) {
+	req := versioned(kmsg.NewPtrDeleteRecordsRequest(), 2)
+	req.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: partition, Offset: before}}}}
+	require.Zero(r.t, r.Do(req).(*kmsg.DeleteRecordsResponse).Topics[0].Partitions[0].ErrorCode)
+}
+
 func versioned[R kmsg.Request](req R, version int16) R {
 	req.SetVersion(version)
 	return req

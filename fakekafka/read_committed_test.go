@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -101,19 +102,47 @@ func startOpenDuplicate(t *testing.T) openDuplicate {
 	return openDuplicate{k, out, app, txn}
 }
 
+// reportStop stops the instance as the HTTP API does.
+func (d openDuplicate) reportStop() {
+	link := core.Of(d.k).Link(d.app.Process())
+	link.BeginStop()
+	link.Stopped()
+}
+
+// An instance of the HTTP API keeps its addresses after a stop.
+func TestAbsenceChecksWaitForATransactionAfterAReportedStop(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := startOpenDuplicate(t)
+		d.txn.r.Close()
+		d.reportStop()
+		d.out.RequireNoMore(t)
+
+		d.k.Transaction("billing").Abort()
+		next := dialBroker(t, d.k, "worker", d.app.Process().Addrs()[0]).transaction("billing")
+		next.add("out", 0)
+		next.produce("out", 0, "v")
+		require.Contains(t, faketb.Run(t, d.out.RequireNoMore), "offset 3 is in an open transaction")
+	})
+}
+
 func TestAbsenceChecksWaitForAnOpenTransaction(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		meanwhile func(openDuplicate)
 		failure   string // a regular expression, or "" if the check passes
 	}{
-		"commit":        {func(d openDuplicate) { d.txn.end(true) }, `null="v" +\(partition 0 offset 1\)`},
-		"abort":         {func(d openDuplicate) { d.txn.end(false) }, ""},
-		"Abort":         {func(d openDuplicate) { d.k.Transaction("billing").Abort() }, ""},
-		"crash":         {func(d openDuplicate) { d.app.Crash() }, ""},
-		"crash, copy":   {func(d openDuplicate) { d.out.Produce(fakekafka.V("v")); d.app.Crash() }, "offset 2, behind an open transaction"},
-		"stop":          {func(d openDuplicate) { d.txn.r.Close(); d.app.Stop() }, "cannot check.*Transaction.Abort; Records"},
-		"it stays open": {func(openDuplicate) {}, "cannot check.*Transaction.Abort; Records"},
+		"commit":                   {func(d openDuplicate) { d.txn.end(true) }, `null="v" +\(partition 0 offset 1\)`},
+		"abort":                    {func(d openDuplicate) { d.txn.end(false) }, ""},
+		"Abort":                    {func(d openDuplicate) { d.k.Transaction("billing").Abort() }, ""},
+		"crash":                    {func(d openDuplicate) { d.app.Crash() }, ""},
+		"crash, copy":              {func(d openDuplicate) { d.out.Produce(fakekafka.V("v")); d.app.Crash() }, "offset 2, behind an open transaction"},
+		"stop":                     {func(d openDuplicate) { d.txn.r.Close(); d.app.Stop() }, ""},
+		"commit, stop":             {func(d openDuplicate) { d.txn.end(true); d.txn.r.Close(); d.app.Stop() }, `null="v" +\(partition 0 offset 1\)`},
+		"reported stop":            {func(d openDuplicate) { d.txn.r.Close(); d.reportStop() }, ""},
+		"reported stop, connected": {openDuplicate.reportStop, "cannot check.*Transaction.Abort; Records"},
+		"disconnect":               {func(d openDuplicate) { d.txn.r.Close() }, "cannot check.*Transaction.Abort; Records"},
+		"it stays open":            {func(openDuplicate) {}, "cannot check.*Transaction.Abort; Records"},
 		"another begins": {func(d openDuplicate) {
 			next := dialRaw(d.txn.r.t, d.k, "next").transaction("next")
 			next.add("out", 0)
@@ -143,8 +172,13 @@ func TestAbsenceChecksWaitForAnOpenTransaction(t *testing.T) {
 func TestAbsenceChecksCountDeletedRecords(t *testing.T) {
 	t.Parallel()
 	for how, remove := range map[string]func(*fakekafka.Cluster){
-		"retention":     func(k *fakekafka.Cluster) { k.FastForward(8 * 24 * time.Hour) },
-		"DeleteRecords": func(k *fakekafka.Cluster) { k.Topic("out").DeleteRecords(0, -1) },
+		"retention": func(k *fakekafka.Cluster) { k.FastForward(8 * 24 * time.Hour) },
+		"instance":  func(k *fakekafka.Cluster) { deleteAsInstance(t, k, "out", 0, -1) },
+		"retention, then the test": func(k *fakekafka.Cluster) {
+			k.FastForward(8 * 24 * time.Hour)
+			k.Topic("out").Produce(fakekafka.V("v"))
+			k.Topic("out").DeleteRecords(0, -1)
+		},
 	} {
 		for name, check := range absenceChecks {
 			for copies := 1; copies <= 2; copies++ {
@@ -162,6 +196,34 @@ func TestAbsenceChecksCountDeletedRecords(t *testing.T) {
 				}
 				k.Close()
 			}
+		}
+	}
+}
+
+func TestAbsenceChecksIgnoreWhatTheTestHasDeleted(t *testing.T) {
+	t.Parallel()
+	for how, remove := range map[string]func(k *fakekafka.Cluster, before int64){
+		"DeleteRecords": func(k *fakekafka.Cluster, before int64) { k.Topic("out").DeleteRecords(0, before) },
+		"its own client": func(k *fakekafka.Cluster, before int64) {
+			dialRaw(t, k, "admin").deleteRecords("out", 0, before)
+		},
+	} {
+		for name, check := range absenceChecks {
+			t.Run(how+"/"+name, func(t *testing.T) {
+				k, v := fakekafka.Start(t, fakekafka.Topic("out", 1)), fakekafka.V("v")
+				out := k.Topic("out")
+				out.Produce(v, v, v)
+				remove(k, -1)
+				check(t, out)
+
+				out.Produce(v)
+				out.AwaitCount(t, 1)
+				check(t, out)
+
+				out.Produce(v, v)
+				remove(k, 4)
+				require.Contains(t, faketb.Run(t, func(tb testing.TB) { check(tb, out) }), "(partition 0 offset 5)")
+			})
 		}
 	}
 }

@@ -24,12 +24,15 @@ type Record struct {
 	Timestamp time.Time
 
 	// Partition and Offset are set when a record is read, and are then neither produced nor compared.
-	// Setting another Partition is the same as On, except that 0 means any partition.
+	// Setting another Partition is the same as On, except that 0 means any partition. Likewise, an
+	// expected record requires an Offset other than 0 that the test has set. [AtMostOnce] rejects such
+	// a record, and Produce ignores its Offset.
 	Partition int32
 	Offset    int64
 
 	hasPartition bool         // by On
 	readFrom     int32        // the Partition with which it was read
+	readAt       int64        // likewise, the Offset
 	rules        *match.Rules // nil: compared exactly
 }
 
@@ -89,6 +92,7 @@ func publicRecord(r *match.Record) Record {
 		Partition: r.Partition,
 		Offset:    r.Offset,
 		readFrom:  r.Partition,
+		readAt:    r.Offset,
 	}
 	for _, h := range r.Headers {
 		out.Headers = append(out.Headers, Header{h.Key, bytes.Clone(h.Value)})

@@ -86,9 +86,9 @@ func (t *TopicHandle) Partitions() int {
 // It first lets the brokers process what clients have already written, except for requests that the
 // test holds, pauses or delays. Call AwaitIdle before it to wait for consumers too.
 //
-// Records that have been deleted or compacted away count too. It waits for an open transaction that
-// has an unmatched record, and fails if that stays open. The transaction of a crashed instance counts
-// as aborted.
+// Records that retention, compaction or an instance has removed count too, but not those that the test
+// itself has deleted. It waits for an open transaction that has an unmatched record, and fails if that
+// stays open. The transaction of an instance that has stopped or crashed counts as aborted.
 func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	tb.Helper()
 	t.require(tb, match.Expectation{Kind: match.NoMore})
@@ -133,6 +133,8 @@ func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
 // DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request
 // does; -1 deletes all. As in Kafka, it fails if the topic's cleanup.policy is only compact, or if the
 // offset is above the high watermark.
+//
+// [TopicHandle.RequireNoMore] and [AtMostOnce] do not count the records that it deletes.
 func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 	t.k.helper.Helper()
 	err := t.k.core.Backend.DeleteRecordsTo(t.name, partition, before)

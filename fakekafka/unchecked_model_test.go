@@ -2,6 +2,8 @@ package fakekafka_test
 
 import (
 	"cmp"
+	"context"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -69,12 +71,14 @@ type modelRecord struct {
 	fk.Record
 	producer                  int64 // of its open transaction, or 0
 	aborted, deleted, matched bool
+	cleared                   bool // deleted by the test
 }
 
 // modelLimit is an AtMostOnce that has passed.
 type modelLimit struct {
 	want      fk.Record
 	committed bool
+	matched   bool // it had a copy when it passed
 }
 
 // recordModel runs a random history on a topic, and knows all that the history has written.
@@ -83,12 +87,16 @@ type recordModel struct {
 	k       *fk.Cluster
 	topic   *fk.TopicHandle
 	rng     *rand.Rand
+	client  *raw // of the test
+	service *raw // of an instance
 	records []*modelRecord
 	limits  []modelLimit
 	grown   bool
 	history []string
 	seen    map[string]int // how often each assertion has had each verdict
 }
+
+var firstRecordSeed = flag.Uint64("first-record-seed", 0, "the first seed of TestAssertionsOnRecordsAgainstAModel")
 
 func TestAssertionsOnRecordsAgainstAModel(t *testing.T) {
 	long.Only(t)
@@ -99,11 +107,14 @@ func TestAssertionsOnRecordsAgainstAModel(t *testing.T) {
 func testAssertionsOnRecordsAgainstAModel(t *testing.T) {
 	k := fk.Start(t, fk.ManualClock(time.Now()), fk.InMemoryNetwork(), fk.WaitLimit(time.Millisecond))
 	seen := map[string]int{}
-	for seed := range uint64(400) {
-		m := &recordModel{t: t, k: k, topic: k.Topic(fmt.Sprint("seed-", seed)), rng: rand.New(rand.NewPCG(seed, 0)), seen: seen}
+	app := k.Go("service", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
+	client, service := dialRaw(t, k, "test"), dialBroker(t, k, "service", app.Process().Addrs()[0])
+	for seed := *firstRecordSeed; seed < *firstRecordSeed+400; seed++ {
+		m := &recordModel{t: t, k: k, topic: k.Topic(fmt.Sprint("seed-", seed)), rng: rand.New(rand.NewPCG(seed, 0)), seen: seen,
+			client: client, service: service}
 		m.topic.Create(1+m.rng.IntN(2), fk.With("cleanup.policy", "compact,delete"))
 		steps := []func(){m.write, m.write, m.write, m.write, m.end, m.end, m.remove, m.grow, m.take, m.take, m.take,
-			m.checkNoMore, m.checkNoMore, m.checkAtMostOnce, m.checkNoMore, m.checkPerKey}
+			m.checkNoMore, m.checkNoMore, m.checkAtMostOnce, m.checkNoMore, m.checkPerKey, m.checkOffset}
 		for range 40 {
 			steps[m.rng.IntN(len(steps))]()
 		}
@@ -113,6 +124,9 @@ func testAssertionsOnRecordsAgainstAModel(t *testing.T) {
 		for _, v := range []recordVerdict{passesSilently, cannotCheck, failsTheTest} {
 			require.Greater(t, seen[assertion+" "+string(v)], 5, "%s %s too rarely", assertion, v)
 		}
+	}
+	for _, situation := range []string{"Offset " + string(passesSilently), "Offset " + string(failsTheTest), "unexpected repeat", "cleared record"} {
+		require.Greater(t, seen[situation], 5, "%s too rarely", situation)
 	}
 }
 
@@ -162,18 +176,35 @@ func (m *recordModel) end() {
 }
 
 func (m *recordModel) remove() {
-	if m.rng.IntN(2) == 0 {
+	p := m.anyPartition()
+	before := m.rng.Int64N(m.topic.EndOffset(p) + 1)
+	switch m.rng.IntN(5) {
+	case 0:
+		m.note("the test deletes %d before %d", p, before)
+		m.topic.DeleteRecords(p, before)
+		m.clear(p, before)
+	case 1:
+		m.note("the test's client deletes %d before %d", p, before)
+		m.client.deleteRecords(m.topic.Name(), p, before)
+		m.clear(p, before)
+	case 2:
+		m.note("the instance deletes %d before %d", p, before)
+		m.service.deleteRecords(m.topic.Name(), p, before)
+	default:
 		m.note("compact")
 		m.topic.Compact()
-	} else {
-		p := m.anyPartition()
-		before := m.rng.Int64N(m.topic.EndOffset(p) + 1)
-		m.note("delete %d before %d", p, before)
-		m.topic.DeleteRecords(p, before)
 	}
 	left := m.topic.ReadUncommitted().Records()
 	for _, r := range m.records {
 		r.deleted = !slices.ContainsFunc(left, r.isAt)
+	}
+}
+
+// clear marks the records that the test has deleted. Their transactions stay open.
+func (m *recordModel) clear(partition int32, before int64) {
+	for _, r := range m.where(func(r *modelRecord) bool { return !r.deleted && r.Partition == partition && r.Offset < before }) {
+		m.seen["cleared record"]++
+		r.cleared = true
 	}
 }
 
@@ -198,11 +229,15 @@ func (m *recordModel) where(selects func(*modelRecord) bool) []*modelRecord {
 	return found
 }
 
-// counts reports whether a consumer has received the record, or will receive it.
-func (r *modelRecord) counts(committed bool) bool { return !committed || !r.aborted && r.producer == 0 }
+// counts reports whether a consumer has received the record or will receive it, unless it is cleared.
+func (r *modelRecord) counts(committed bool) bool {
+	return !r.cleared && (!committed || !r.aborted && r.producer == 0)
+}
 
 // isUndecided reports whether the record may count later.
-func (r *modelRecord) isUndecided(committed bool) bool { return committed && r.producer != 0 }
+func (r *modelRecord) isUndecided(committed bool) bool {
+	return !r.cleared && committed && r.producer != 0
+}
 
 func (m *recordModel) isVisible(r *modelRecord, committed bool) bool {
 	isBlocked := committed && slices.ContainsFunc(m.records, func(open *modelRecord) bool {
@@ -248,17 +283,37 @@ func (m *recordModel) verdict(l modelLimit) recordVerdict {
 	switch {
 	case len(copies) > 1:
 		return failsTheTest
-	case len(open) > 0, len(copies) == 0 && len(withAnyKey) > 1:
+	case len(open) > 0, len(copies) == 0 && !l.matched && len(withAnyKey) > 1:
 		return cannotCheck
 	}
 	return passesSilently
+}
+
+// isUnexpected reports whether no assertion has matched a record, or has accepted it in advance.
+func (m *recordModel) isUnexpected(r *modelRecord) bool {
+	return !r.matched && !slices.ContainsFunc(m.limits, func(l modelLimit) bool { return r.is(l.want) && r.counts(l.committed) })
+}
+
+func (m *recordModel) hasUnexpectedRepeat(committed bool) bool {
+	var all []string
+	for _, r := range m.where(func(r *modelRecord) bool { return r.counts(committed) && m.isUnexpected(r) }) {
+		all = append(all, r.String())
+	}
+	slices.Sort(all)
+	return len(slices.Compact(all)) < len(all)
 }
 
 func (m *recordModel) checkAtMostOnce() {
 	topic, committed := m.anyHandle()
 	l := modelLimit{want: m.anyRecord(), committed: committed}
 	m.note("at most once %s:", l.want)
-	got := m.expect("AtMostOnce", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AtMostOnce(l.want))) }, m.verdict(l))
+	want := m.verdict(l)
+	l.matched = slices.ContainsFunc(m.records, func(r *modelRecord) bool { return r.is(l.want) && r.counts(committed) })
+	if want == passesSilently && !l.matched && m.hasUnexpectedRepeat(committed) {
+		m.seen["unexpected repeat"]++
+		want = cannotCheck
+	}
+	got := m.expect("AtMostOnce", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AtMostOnce(l.want))) }, want)
 	if got == passesSilently {
 		m.limits = append(m.limits, l)
 	}
@@ -266,15 +321,27 @@ func (m *recordModel) checkAtMostOnce() {
 
 func (m *recordModel) checkNoMore() {
 	topic, committed := m.anyHandle()
+	// If the test has cleared a copy that arrived after its limit, an earlier RequireNoMore may or may not have
+	// learned from it that the expected record can match.
+	informed := slices.Clone(m.limits)
+	for i, l := range informed {
+		informed[i].matched = l.matched || slices.ContainsFunc(m.records, func(r *modelRecord) bool { return r.cleared && r.is(l.want) })
+	}
+	allowed := []recordVerdict{m.noMoreVerdict(m.limits, committed), m.noMoreVerdict(informed, committed)}
+	m.expect("RequireNoMore", topic.RequireNoMore, allowed...)
+	m.expect("InOrder()", func(tb testing.TB) { topic.RequireRecords(tb, fk.InOrder()) }, allowed...)
+	m.expect("AwaitCount(0)", func(tb testing.TB) { topic.AwaitCount(tb, 0) }, allowed...)
+}
+
+func (m *recordModel) noMoreVerdict(limits []modelLimit, committed bool) recordVerdict {
 	var verdicts []recordVerdict
-	for _, l := range m.limits {
+	for _, l := range limits {
 		verdicts = append(verdicts, m.verdict(l))
 	}
 	for _, r := range m.where(func(r *modelRecord) bool { return !r.matched }) {
-		isAccepted := slices.ContainsFunc(m.limits, func(l modelLimit) bool { return r.is(l.want) && r.counts(l.committed) })
 		if r.isUndecided(committed) {
 			verdicts = append(verdicts, cannotCheck)
-		} else if r.counts(committed) && !isAccepted {
+		} else if r.counts(committed) && m.isUnexpected(r) {
 			verdicts = append(verdicts, failsTheTest)
 		}
 	}
@@ -284,9 +351,7 @@ func (m *recordModel) checkNoMore() {
 			want = worse
 		}
 	}
-	m.expect("RequireNoMore", topic.RequireNoMore, want)
-	m.expect("InOrder()", func(tb testing.TB) { topic.RequireRecords(tb, fk.InOrder()) }, want)
-	m.expect("AwaitCount(0)", func(tb testing.TB) { topic.AwaitCount(tb, 0) }, want)
+	return want
 }
 
 func (m *recordModel) checkPerKey() {
@@ -314,4 +379,23 @@ func (m *recordModel) checkPerKey() {
 	}
 	m.note("per key %s, with On %t:", records, namesPartitions)
 	m.expect("PerKey", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.PerKey(records...))) }, want)
+}
+
+// checkOffset expects an unmatched record, as it was read or with an offset that the test has set.
+func (m *recordModel) checkOffset() {
+	topic, committed := m.anyHandle()
+	all, unmatched := topic.Records(), m.unmatched(committed)
+	if len(all) == 0 {
+		return
+	}
+	read := all[m.rng.IntN(len(all))]
+	record := read
+	record.Offset = max(0, read.Offset+m.rng.Int64N(3)-1)
+	isSet := record.Offset != 0 && record.Offset != read.Offset
+	want := failsTheTest
+	if slices.ContainsFunc(unmatched, func(r *modelRecord) bool { return r.is(record) && (!isSet || r.Offset == record.Offset) }) {
+		want = passesSilently
+	}
+	m.note("%s, read at %d, with the offset %d:", record, read.Offset, record.Offset)
+	m.expect("Offset", func(tb testing.TB) { m.mark(topic.AwaitMatches(tb, fk.AnyOrder(record))) }, want)
 }

@@ -1,9 +1,11 @@
 package fakekafka_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -30,6 +32,7 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 	}
 	const printable = "\n$0b1c7d52-93aa-4f0e-8c11-5e2f6a7b8c9d" // field 1, with 36 bytes
 	at := time.Now()
+	never := func(fk.Record) bool { return false }
 	unreachable := func(fk.Record) bool { panic("the predicate got a record with another key") }
 	for name, c := range map[string]struct {
 		written []fk.Record
@@ -49,8 +52,19 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 		"binary value":            {[]fk.Record{fk.V("\x08\x07"), fk.V("\x08\x07")}, nil, fk.JSON(doc), "looks binary", new(fk.V("\x08\x07"))},
 		"printable Protobuf":      {[]fk.Record{fk.V(printable), fk.V(printable)}, nil, fk.JSON(doc), "looks binary", new(fk.V(printable))},
 		"repeated after another":  {[]fk.Record{fk.KV("b", "x"), fk.KV("a", "x"), fk.KV("c", "x"), fk.KV("a", "x")}, nil, fk.KV("A", "x"), "offset 3 differs only in its key", new(fk.KV("a", "x"))},
+		"other whitespace":        {[]fk.Record{fk.V(doc), fk.V(doc)}, nil, fk.V(`{"id": 7}`), "the values are equal as JSON", new(fk.JSON(doc))},
+		"missing field":           {[]fk.Record{fk.V(doc), fk.V(doc)}, nil, fk.JSON(`{}`), "$.id", new(fk.JSONSubset(`{}`))},
+		"misspelled value":        {[]fk.Record{fk.V("x"), fk.V("y"), fk.V("x")}, nil, fk.V("X"), "offset 2 repeats the one at partition 0 offset 0", new(fk.V("x"))},
+		"misspelled, and traced":  {[]fk.Record{fk.V("x").With("trace", "1"), fk.V("x").With("trace", "2")}, nil, fk.V("X"), "offset 1 repeats", new(fk.V("x"))},
+		"misspelled header":       {[]fk.Record{fk.V("x").With("id", "a"), fk.V("x").With("id", "a")}, nil, fk.V("x").HasHeader("ID", "a"), "missing header", new(fk.V("x").HasHeader("id", "a"))},
+		"wrong key, any value":    {[]fk.Record{fk.KV("a", "x"), fk.KV("a", "x")}, nil, fk.AnyRecord().WithKey("A"), "offset 1 repeats", new(fk.AnyRecord().WithKey("a"))},
+		"wrong partition":         {[]fk.Record{fk.V("x"), fk.V("x")}, nil, fk.V("x").On(1), "offset 1 repeats", new(fk.V("x").On(0))},
+		"wrong predicate":         {[]fk.Record{fk.V("x"), fk.V("x")}, nil, fk.Where("never", never), `"never" is false`, nil},
 		"all rejected":            {[]fk.Record{fk.V(doc), fk.V(doc), fk.Tombstone("a")}, strip, fk.JSON(doc), "the decoder failed: no prefix", nil},
 
+		"one value, other keys":  {[]fk.Record{fk.KV("a", "x"), fk.KV("", "x"), fk.V("x")}, nil, fk.KV("a", "y"), "", nil},
+		"other IDs in a header":  {[]fk.Record{fk.V("x").With("id", "a"), fk.V("x").With("id", "b")}, nil, fk.V("x").HasHeader("id", "c"), "", nil},
+		"other IDs, predicate":   {[]fk.Record{fk.V("x").With("id", "a"), fk.V("x").With("id", "b")}, nil, fk.Where("never", never), "", nil},
 		"one record with a key":  {[]fk.Record{fk.KV("a", "x"), fk.KV("a", "y")}, nil, fk.V("x"), "", nil},
 		"one record without key": {[]fk.Record{fk.V("x"), fk.V("y")}, nil, fk.KV("a", "x"), "", nil},
 		"one at another time":    {[]fk.Record{fk.V("x").At(at.Add(time.Second)), fk.V("y")}, nil, fk.V("x").At(at), "", nil},
@@ -89,6 +103,58 @@ func TestAtMostOnceThatMatchesNothing(t *testing.T) {
 	}
 }
 
+func TestAtMostOnceBesideTheDuplicatesOfAnotherRecord(t *testing.T) {
+	t.Parallel()
+	absent, other := fk.V("absent"), fk.V("other")
+	for name, c := range map[string]struct {
+		then func(*fk.Cluster, *fk.TopicHandle)
+		want recordVerdict
+	}{
+		"unmatched": {func(*fk.Cluster, *fk.TopicHandle) {}, cannotCheck},
+		"expired":   {func(k *fk.Cluster, _ *fk.TopicHandle) { k.FastForward(8 * 24 * time.Hour) }, cannotCheck},
+		"matched":   {func(_ *fk.Cluster, out *fk.TopicHandle) { out.AwaitCount(t, 2) }, passesSilently},
+		"cleared":   {func(_ *fk.Cluster, out *fk.TopicHandle) { out.DeleteRecords(0, -1) }, passesSilently},
+		"accepted before they arrive": {func(_ *fk.Cluster, out *fk.TopicHandle) {
+			out.RequireRecords(t, fk.AtLeastOnce(other))
+			out.Produce(other, other)
+		}, passesSilently},
+		"one expected record matches": {func(_ *fk.Cluster, out *fk.TopicHandle) { out.Produce(fk.V("present")) }, passesSilently},
+	} {
+		k := fk.Start(t, fk.Topic("out", 1))
+		out := k.Topic("out")
+		out.Produce(other, other)
+		c.then(k, out)
+		got, text := verdictOf(t, func(tb testing.TB) { out.AwaitRecords(tb, fk.AtMostOnce(absent, fk.V("present"))) })
+		require.Equal(t, c.want, got, "%s: %s", name, text)
+	}
+}
+
+// The first case has shown that its expected record can match, although no copy is left.
+func TestEarlierAtMostOnceAfterTheTestHasClearedTheTopic(t *testing.T) {
+	t.Parallel()
+	out := fk.Start(t, fk.Topic("out", 1)).Topic("out")
+	first, second := fk.KV("a", "paid"), fk.KV("b", "paid")
+	out.Produce(first)
+	out.RequireRecords(t, fk.AtMostOnce(first, fk.V("refunded")))
+	out.DeleteRecords(0, -1)
+
+	out.Produce(second, second)
+	out.RequireRecords(t, fk.AtLeastOnce(second))
+	out.RequireNoMore(t)
+	out.Produce(first, first)
+	requireVerdict(t, failsTheTest, "an earlier AtMostOnce no longer holds", out.RequireNoMore)
+}
+
+// deleteAsInstance deletes records as a service does.
+func deleteAsInstance(t *testing.T, k *fk.Cluster, topic string, partition int32, before int64) {
+	t.Helper()
+	app := k.Go("janitor", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
+	conn := dialBroker(t, k, "janitor", app.Process().Addrs()[0])
+	conn.deleteRecords(topic, partition, before)
+	conn.Close()
+	app.Stop()
+}
+
 func TestRequireNoMoreAfterRetention(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t, fk.Topic("lost", 1), fk.Topic("seen", 1), fk.Topic("kept", 1, fk.With("retention.ms", "-1")))
@@ -113,14 +179,62 @@ func TestDeletionsBeyondTheBound(t *testing.T) {
 	out := k.Topic("out")
 	out.Produce(large.On(0))
 	out.RequireRecords(t, fk.AtMostOnce(large))
-	out.DeleteRecords(0, -1)
+	deleteAsInstance(t, k, "out", 0, -1)
 	requireVerdict(t, passesSilently, "", out.RequireNoMore)
 	requireVerdict(t, passesSilently, "", func(tb testing.TB) { out.RequireRecords(tb, fk.AtMostOnce(fk.V("y").On(1))) })
 
 	out.Produce(large.On(0))
 	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted, and may have held a copy", out.RequireNoMore)
-	out.DeleteRecords(0, -1)
+	deleteAsInstance(t, k, "out", 0, -1)
 	requireVerdict(t, cannotCheck, "offset 1 of partition 0 has been deleted, and may have held an unmatched record", out.RequireNoMore)
+}
+
+func TestDeletionsOfTheTestNeedNoCopies(t *testing.T) {
+	t.Parallel()
+	k, large := startWithFewCopies(t)
+	out := k.Topic("out")
+	out.SetConfig("cleanup.policy", "compact,delete")
+	large = large.WithKey("a").On(0)
+	out.Produce(large, large)
+	out.DeleteRecords(0, -1)
+	out.RequireNoMore(t)
+
+	out.Produce(large.WithKey("b"), large, large)
+	out.Compact()
+	out.DeleteRecords(0, -1)
+	requireVerdict(t, cannotCheck, "offset 3 of partition 0 has been deleted", out.RequireNoMore)
+}
+
+// An unclean election truncates whole batches, so it can reuse an offset below the log start.
+func TestReusedOffsetIsNoLongerCleared(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Brokers(2), fk.Topic("out", 1, fk.Replicas(2)), fk.MaxMemory(1<<20))
+	out := k.Topic("out")
+	out.Produce(fk.V("a"), fk.V("b"))
+	out.DeleteRecords(0, 1)
+	out.Replica(0, out.Followers(0)[0]).ElectUncleanAt(1)
+	require.Zero(t, out.EndOffset(0))
+	out.Produce(fk.V(strings.Repeat("x", 17<<10)))
+	k.FastForward(8 * 24 * time.Hour)
+	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted", out.RequireNoMore)
+}
+
+func TestDuplicateThatIsDeletedBeforeItsCommit(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, testDuplicateThatIsDeletedBeforeItsCommit)
+}
+
+func testDuplicateThatIsDeletedBeforeItsCommit(t *testing.T) {
+	k := fk.Start(t, fk.InMemoryNetwork(), fk.Topic("out", 1))
+	out := k.Topic("out")
+	out.Produce(fk.V("x"))
+	out.RequireRecords(t, fk.AtMostOnce(fk.V("x")))
+	writeInTransaction(t, k, "out", 1, fk.V("x"))
+	out.ReadUncommitted().AwaitCount(t, 1)
+	deleteAsInstance(t, k, "out", 0, -1)
+	requireVerdict(t, cannotCheck, "offset 1 is in an open transaction", out.RequireNoMore)
+	endTransaction(t, k, "out", 0, 1, true)
+	requireVerdict(t, failsTheTest, "an earlier AtMostOnce no longer holds", out.RequireNoMore)
 }
 
 func TestDeletingATopicFreesItsCopies(t *testing.T) {
@@ -129,8 +243,8 @@ func TestDeletingATopicFreesItsCopies(t *testing.T) {
 	out, record := k.Topic("out"), fk.V(strings.Repeat("x", 10<<10))
 	for range 3 {
 		out.Produce(record.On(0))
-		out.DeleteRecords(0, -1)
-		out.RequireRecords(t, fk.AtMostOnce(record))
+		k.FastForward(8 * 24 * time.Hour)
+		require.Len(t, out.AwaitMatches(t, fk.AtMostOnce(record)), 1)
 		out.Delete()
 		out.Create(1)
 	}
@@ -141,7 +255,7 @@ func TestDeletionsBeforeTheTestDoNotCount(t *testing.T) {
 	options := []fk.Option{fk.DataDir(t.TempDir()), fk.Topic("out", 1)}
 	k := fk.Start(t, options...)
 	k.Topic("out").Produce(fk.V("x"))
-	k.Topic("out").DeleteRecords(0, -1)
+	deleteAsInstance(t, k, "out", 0, -1)
 	k.Close()
 
 	k = fk.Start(t, options...)
@@ -161,8 +275,9 @@ func TestDeletionOfARestoredRecordCounts(t *testing.T) {
 	k.Topic("out").Produce(large, large)
 	k.Close()
 
-	out := fk.Start(t, options...).Topic("out")
-	out.DeleteRecords(0, 1)
+	k = fk.Start(t, options...)
+	out := k.Topic("out")
+	deleteAsInstance(t, k, "out", 0, 1)
 	requireVerdict(t, cannotCheck, "offset 0 of partition 0 has been deleted", func(tb testing.TB) { out.RequireRecords(tb, fk.AtMostOnce(large)) })
 }
 
@@ -205,7 +320,8 @@ func TestDuplicateThatAtLeastOnceAllows(t *testing.T) {
 	out.RequireRecords(t, fk.AtLeastOnce(fk.V("x")))
 	out.Produce(fk.V("x"))
 	requireVerdict(t, passesSilently, "", empty)
-	out.DeleteRecords(0, -1)
+	k.FastForward(8 * 24 * time.Hour)
+	require.Empty(t, out.Records())
 	requireVerdict(t, passesSilently, "", out.RequireNoMore)
 
 	writeInTransaction(t, k, "out", 1, fk.V("x"))
@@ -239,7 +355,7 @@ func TestRequireNoMoreAfterManyDeletedMarkers(t *testing.T) {
 	}
 	out := k.Topic("out")
 	out.AwaitCount(t, transactions)
-	out.DeleteRecords(0, -1)
+	deleteAsInstance(t, k, "out", 0, -1)
 	out.RequireNoMore(t)
 }
 

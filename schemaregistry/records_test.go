@@ -237,6 +237,8 @@ func TestAtMostOnceFailsForValuesThatItCannotCompare(t *testing.T) {
 	require.NoError(t, orders.Produce(fk.V("a"), fk.V("a")))
 	require.Contains(t, atMostOnce(fk.V("a")), "JSON(...)")
 	require.Contains(t, atMostOnce(fk.JSON(`"a"`)), "1 duplicate")
+	require.Contains(t, atMostOnce(fk.JSON(`"b"`)), "offset 1 repeats the one at")
+	orders.AwaitCount(t, 2)
 	require.Empty(t, atMostOnce(fk.JSON(`"b"`)))
 	require.NoError(t, orders.Produce(fk.V(schema2+"\x02b")))
 	require.Contains(t, atMostOnce(fk.JSON(`"b"`)), "Schema 2 not found")

@@ -24,7 +24,7 @@ func TestAtMostOnceWithJSONThatCannotFitTheSchema(t *testing.T) {
 		k := fk.Start(t, fk.Topic("parcels", 1))
 		registry := schemaregistry.Start(t, k)
 		registry.Register("parcels-value", language, schema)
-		registry.Attach(k.Topic("parcels")).Produce(fk.JSON(`{"id":1}`), fk.JSON(`{"id":1}`))
+		registry.Attach(k.Topic("parcels")).Produce(fk.JSON(`{"id":1}`), fk.JSON(`{"id":3}`))
 		for _, c := range []struct {
 			want    fk.Record
 			misfits string // the languages in which it cannot check

@@ -118,6 +118,7 @@ func testInvalidAssertions(t *testing.T, b *broker) {
 		{matches, `{"records":[]}`, "no records"},
 		{matches, `{"records":[null]}`, "expected an object"},
 		{matches, `{"records":[{"vaule":"v"}]}`, "unknown field"},
+		{matches, `{"records":[{"value":"v","offset":7}]}`, "unknown field"},
 		{matches, `{"records":[{"value":12}]}`, "string or null"},
 		{matches, `{"records":[{"value":"1","json":1}]}`, "only one"},
 		{matches, `{"records":[{"key":"a","key_base64":"YQ=="}]}`, "either key"},

@@ -47,8 +47,11 @@ func (e Expectation) compile(registry schemas.Registry) error {
 	for i := range e.Patterns {
 		p := &e.Patterns[i]
 		err := p.compile(registry)
-		if e.Kind == PerKey && p.AnyKey {
+		switch {
+		case e.Kind == PerKey && p.AnyKey:
 			err = errors.New("PerKey needs its key: add WithKey")
+		case e.Kind == AtMostOnce && p.Offset != 0:
+			err = errors.New("a duplicate has another offset, so leave the Offset field 0")
 		}
 		if err != nil {
 			return fmt.Errorf("expected record %d (%s) is invalid: %w", i+1, p, err)

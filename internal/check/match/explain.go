@@ -31,6 +31,9 @@ func (p *Pattern) explain(r *Record) (notes []string) {
 	if !p.matchesValue(r) {
 		notes = append(notes, p.explainValue(r)...)
 	}
+	if !p.matchesOffset(r) {
+		notes = append(notes, fmt.Sprintf("the Offset field requires offset %d; leave it 0 to accept any", p.Offset))
+	}
 	if !p.matchesHeaderList(r) {
 		notes = append(notes, p.explainHeaderList(r))
 	}

@@ -40,9 +40,9 @@ type table struct {
 }
 
 type shapeID struct {
-	anyKey, jsonKey, partition, timestamp, headers, hasHeaders bool
-	mode                                                       ValueMode
-	fields, keyFields                                          string
+	anyKey, jsonKey, partition, offset, timestamp, headers, hasHeaders bool
+	mode                                                               ValueMode
+	fields, keyFields                                                  string
 }
 
 type shape struct {
@@ -112,7 +112,7 @@ func (x *index) add(p *Pattern) *class {
 }
 
 func shapeOf(p *Pattern) shapeID {
-	id := shapeID{p.AnyKey, p.JSONKey, p.HasPartition, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
+	id := shapeID{p.AnyKey, p.JSONKey, p.HasPartition, p.Offset != 0, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
 	if p.Mode == JSONSubset {
 		id.fields = string(appendJSON(nil, p.root, nil))
 	}
@@ -208,7 +208,7 @@ func (x *index) appendMatches(found []*class, s *shape, b *bucket, r *Record) []
 }
 
 func (s *shape) appendPatternKey(dst []byte, p *Pattern) []byte {
-	r := Record{key: &p.key, Value: p.Value, Headers: p.Headers, Partition: p.Partition, Timestamp: p.Timestamp.UnixMilli()}
+	r := Record{key: &p.key, Value: p.Value, Headers: p.Headers, Partition: p.Partition, Offset: p.Offset, Timestamp: p.Timestamp.UnixMilli()}
 	return s.appendKey(dst, &r, p.root)
 }
 
@@ -232,6 +232,9 @@ func (s *shape) appendKey(dst []byte, r *Record, root any) []byte {
 	}
 	if p.HasPartition {
 		dst = binary.AppendVarint(dst, int64(r.Partition))
+	}
+	if p.Offset != 0 {
+		dst = binary.AppendVarint(dst, r.Offset)
 	}
 	if !p.Timestamp.IsZero() {
 		dst = binary.AppendVarint(dst, r.Timestamp)

@@ -65,10 +65,10 @@ type keyMiss struct {
 	key, value uint64 // hashes; 0 if one of the keys is null
 }
 
-// maxKeyMisses limits the memory that finding a repeated record takes.
-const maxKeyMisses = 1 << 16
+// maxRemembered limits the memory that finding a repeated record takes.
+const maxRemembered = 1 << 16
 
-var keyMissSeed = maphash.MakeSeed()
+var repeatSeed = maphash.MakeSeed()
 
 // observe takes each record of the topic, after x has looked it up.
 func (m *misses) observe(x *index, r *Record, matches bool) {
@@ -161,13 +161,13 @@ func (m *misses) observeKey(c *class, r *Record) {
 	}
 	miss, allowed := keyMiss{class: c}, c.size
 	if r.Key != nil && c.pattern.Key != nil {
-		miss.key, miss.value = maphash.Bytes(keyMissSeed, r.Key), maphash.Bytes(keyMissSeed, r.Value)
+		miss.key, miss.value = maphash.Bytes(repeatSeed, r.Key), maphash.Bytes(repeatSeed, r.Value)
 		allowed = 1 // the patterns of c may have different keys
 	}
 	switch n := m.keyMisses[miss]; {
 	case n == allowed:
 		m.otherKey[c] = r.location()
-	case n > 0 || len(m.keyMisses) < maxKeyMisses:
+	case n > 0 || len(m.keyMisses) < maxRemembered:
 		m.keyMisses[miss]++
 	}
 }
@@ -216,7 +216,7 @@ func (m *misses) why(p *pairing) string {
 	}
 	hasMatched := p.matchedClasses()
 	for i, class := range p.index.classOf {
-		if hasMatched[class] || m.count <= class.size {
+		if hasMatched[class] || class.pattern.hadMatch || m.count <= class.size {
 			continue
 		}
 		if cause := cmp.Or(m.whyNoValue(class.pattern), m.whyNoKey(i)); cause != "" {

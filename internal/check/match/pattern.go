@@ -39,6 +39,7 @@ type Pattern struct {
 	Key, Value   []byte
 	Headers      []Header  // nil: not compared
 	Timestamp    time.Time // zero: not compared
+	Offset       int64     // likewise
 	Partition    int32
 	HasPartition bool
 	ByField      bool // the test has set Partition without On; for messages
@@ -47,6 +48,7 @@ type Pattern struct {
 	root         any        // Value, parsed by compile in the JSON modes
 	key          keyForm    // set by compile
 	keys, values *spellings // likewise
+	hadMatch     bool       // when its assertion passed; the test may have deleted the record since
 }
 
 func (p *Pattern) isJSON() bool { return p.Mode == JSONEqual || p.Mode == JSONSubset }
@@ -93,9 +95,12 @@ func (p *Pattern) matches(r *Record) bool { return p.matchesFields(r) && p.faile
 func (p *Pattern) matchesFields(r *Record) bool {
 	return p.matchesKey(r) &&
 		(!p.HasPartition || p.Partition == r.Partition) &&
+		p.matchesOffset(r) &&
 		(p.Timestamp.IsZero() || p.Timestamp.UnixMilli() == r.Timestamp) &&
 		p.matchesHeaderList(r) && len(p.missingHeaders(r)) == 0 && p.matchesValue(r)
 }
+
+func (p *Pattern) matchesOffset(r *Record) bool { return p.Offset == 0 || p.Offset == r.Offset }
 
 func (p *Pattern) matchesHeaderList(r *Record) bool {
 	return p.Headers == nil || slices.EqualFunc(p.Headers, r.Headers, sameHeader)
@@ -127,7 +132,7 @@ func (p *Pattern) failedPredicate(r *Record) *Predicate {
 	return nil
 }
 
-// Content formats the pattern without its partition and timestamp.
+// Content formats the pattern without its partition, offset and timestamp.
 func (p *Pattern) Content() string {
 	key, value := bytesText(p.Key), bytesText(p.Value)
 	if p.AnyKey {
@@ -161,6 +166,9 @@ func (p *Pattern) String() string {
 	text := p.Content()
 	if p.HasPartition {
 		text += fmt.Sprintf(" on partition %d", p.Partition)
+	}
+	if p.Offset != 0 {
+		text += fmt.Sprintf(" at offset %d", p.Offset)
 	}
 	if !p.Timestamp.IsZero() {
 		text += " at " + timeText(p.Timestamp.UnixMilli())

@@ -45,7 +45,8 @@ func TestTableOfCasesReadsEachRecordAFewTimes(t *testing.T) {
 	}
 }
 
-// The model counts the copies of each record. Each has its own key and value, so nothing is "cannot check".
+// The model counts the copies of each record. Each has its own key and value, so only the duplicates of
+// a record that was never asserted make the assertion of an absent one fail.
 func TestAtMostOnceFindsEachDuplicate(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 0))
@@ -62,8 +63,12 @@ func TestAtMostOnceFindsEachDuplicate(t *testing.T) {
 				}
 				fallthrough
 			case step < 5:
-				require.Equal(t, copies[name] < 2, holds(topic, AtMostOnce, kv(name, name)), "seed %d", seed)
-				asserted[name] = asserted[name] || copies[name] < 2
+				want := copies[name] < 2
+				for other, n := range copies {
+					want = want && (copies[name] > 0 || n < 2 || asserted[other])
+				}
+				require.Equal(t, want, holds(topic, AtMostOnce, kv(name, name)), "seed %d", seed)
+				asserted[name] = asserted[name] || want
 			default:
 				want := true
 				for name, n := range copies {

@@ -19,12 +19,12 @@ type Source interface {
 	// yield returns false. yield may keep the record.
 	Scan(topic string, partition int32, from int64, yield func(*Record) bool) error
 	// ScanHistory is Scan that also yields the deleted and compacted records of which the source has
-	// copies. The open transaction of a crashed instance counts as aborted.
+	// copies. The open transaction of an instance that has ended counts as aborted.
 	ScanHistory(topic string, partition int32, from int64, yield func(*Record) bool) error
 	// Deleted returns, by partition and in order, the offsets of the other deleted and compacted
 	// records. It begins at each partition's offset in from, which is 0 if it has none. It omits the
-	// offsets that are known to have held transaction markers, and with readCommitted those of aborted
-	// records.
+	// offsets that the test itself has deleted, those that are known to have held transaction markers,
+	// and with readCommitted those of aborted records.
 	Deleted(topic string, from map[int32]int64, readCommitted bool) (map[int32][]Span, error)
 }
 
@@ -39,7 +39,7 @@ type Extent struct {
 	NeverGrown bool
 }
 
-// Offsets are a partition's log start, last stable and end offsets.
+// Offsets are a partition's log start, last stable and end offsets. Stable may be below Start.
 type Offsets struct{ Start, Stable, End int64 }
 
 // Topic is a topic as one handle sees it.
@@ -154,7 +154,7 @@ func (s *Search) Step() (accepted []*Record, ok bool) {
 		if s.err = s.readNeeded(); s.err != nil {
 			break
 		}
-		if s.expectation.Kind == AtMostOnce && !s.rulesOutCopies() {
+		if s.expectation.Kind == AtMostOnce && (!s.rulesOutCopies() || s.findsUnexpectedRepeat()) {
 			break
 		}
 		before := accepted
@@ -189,6 +189,9 @@ func (s *Search) commit(accepted []*Record) bool {
 	}
 	s.state.mark(accepted)
 	if kind := s.expectation.Kind; kind == AtLeastOnce || kind == AtMostOnce {
+		for class := range s.eval.pairing.matchedClasses() {
+			class.pattern.hadMatch = true
+		}
 		s.state.standing = append(s.state.standing, standing{s.topic, s.expectation, s.extent.Partitions, s.eval.hasMatchedAll()})
 	}
 	return true

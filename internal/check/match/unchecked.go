@@ -111,6 +111,6 @@ func (s *Search) whyDeleted(from map[int32]int64, content string, needed func(pa
 
 // checkEarlier is the remedy for a test that has not expected a deleted record to count.
 func checkEarlier(a textfmt.Audience) string {
-	return a.Pick("assert before retention, compaction, MaxMemory or DeleteRecords removes records, or use Records to see what is left",
-		"assert before retention, compaction, -max-memory or a request removes records, or read the records to see what is left")
+	return a.Pick("assert before retention, compaction, MaxMemory or the service removes records, or use Records to see what is left",
+		"assert before retention, compaction, -max-memory or the service removes records, or read the records to see what is left")
 }
