@@ -140,8 +140,8 @@ func TestRequestsWithoutRoom(t *testing.T) {
 				compressed := fakekafka.With("compression.type", "snappy")
 				l := startLimited(t, fakekafka.Topic("t", 1, compressed), fakekafka.Topic("huge", 1, compressed))
 				value := fakekafka.V(strings.Repeat("x", 64<<10))
-				for range 40 {
-					require.NoError(t, l.Topic("t").Produce(value))
+				for i := range 40 { // at_most_once needs records that are no duplicates
+					require.NoError(t, l.Topic("t").Produce(value.WithKey(fmt.Sprint(i))))
 				}
 				require.NoError(t, l.Topic("huge").Produce(fakekafka.V(strings.Repeat("x", 900<<10))))
 				l.use(used)
