@@ -42,7 +42,7 @@ func TestExploreHidesSecrets(t *testing.T) {
 		cmd.Env = append(search.Env, "PATH="+filepath.Dir(search.Path)+":"+os.Getenv("PATH"))
 		return cmd
 	}
-	ends(t, replay(line), 2, "-user has [hidden]", "write the secret there")
+	ends(t, replay(line), 2, "-user has [hidden]", "write the value there")
 	ends(t, replay(strings.ReplaceAll(line, "[hidden]", secret)), 1, regexp.MustCompile(`FAILURE: .*`).FindString(stdout))
 }
 
@@ -50,4 +50,22 @@ func TestExploreHidesAPasswordInTheOutputOfASetup(t *testing.T) {
 	t.Parallel()
 	flags := []string{"-out", "out", "-user", "alice:horse7", "-setup", "echo no login with horse7; false"}
 	ends(t, exploreCommand(t, flags, relayCommand()), 2, "no login with [hidden]")
+}
+
+func TestExploreHidesTheVariablesOfACommand(t *testing.T) {
+	t.Parallel()
+	const secret = "wJalr/K7MDENG"
+	worker := []string{"--", "env", "STORE_SK=" + secret, "sh", "-c", `echo "no login with $STORE_SK"; exec "$0" worker -job -commit-first`, os.Args[0]}
+	for _, format := range []string{"text", "json"} {
+		t.Run(format, func(t *testing.T) {
+			long.Only(t)
+			t.Parallel()
+			page := filepath.Join(t.TempDir(), "report.html")
+			flags := []string{"-out", "out", "-replay", "crash-after:worker/OffsetCommit/g#2", "-html", page, "-log-level", "debug", "-log-format", format}
+			stdout, stderr := ends(t, exploreCommand(t, flags, worker), 1, "STORE_SK=[hidden]", "no login with [hidden]")
+			html, err := os.ReadFile(page)
+			require.NoError(t, err)
+			require.NotContains(t, stdout+stderr+string(html), secret)
+		})
+	}
 }

@@ -43,6 +43,8 @@ func TestErrorsHideSecrets(t *testing.T) {
 		"run,-user,alice:a,bob:X,--,pytest":    "not found",
 		"run,-user,alice:a,bob:a/X,--,pytest":  "[hidden]",
 		"run,--,DB_PASSWORD=X,pytest":          "not found",
+		"run,--,GH_PAT=X,pytest":               "not found",
+		"explore,-out,out,--,GH_PAT=X,worker":  "cannot run the worker",
 		"run,-user,alice:a,--,no-such-command": "no-such-command",
 		"-http,X":                              "flag -http",
 		"-user,alice:X,-brokers,-tls":          `invalid value "-tls" for flag -brokers`,

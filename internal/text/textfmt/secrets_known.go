@@ -2,7 +2,6 @@ package textfmt
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -43,37 +42,3 @@ func (k Secrets) Hide(text string) string {
 }
 
 func inWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' }
-
-const secretFlag = `(?i)--?(?:\w[\w.-]*)?` + secretName
-
-var (
-	// flagArgument matches a flag for a secret, and its value if that is in the same argument.
-	flagArgument = regexp.MustCompile(`(?s)^(` + secretFlag + `)(=.+)?$`)
-	// flagInScript is not a rule of HideSecrets, because our own errors name such flags in sentences.
-	flagInScript = regexp.MustCompile(`(?:^|\s)` + secretFlag + ` +(?:"([^"]+)"|'([^']+)'|([^\s"'-]\S*?)["';)]*(?:\s|$))`)
-)
-
-// HideArgument replaces the known and the recognized secrets in an argument of any program. The
-// argument may be a shell script.
-func (k Secrets) HideArgument(arg string) string {
-	if m := flagArgument.FindStringSubmatch(arg); m != nil && m[2] != "" {
-		return m[1] + "=" + Hidden
-	} else if m != nil { // the flag's name stays, even if "password" is a password
-		return arg
-	}
-	return k.Hide(hideMatches(flagInScript, HideSecrets(arg)))
-}
-
-// HideCommand returns a command without its secrets.
-func (k Secrets) HideCommand(args []string) []string {
-	hidden := make([]string, len(args))
-	isSecret := false
-	for i, arg := range args {
-		if hidden[i] = k.HideArgument(arg); isSecret && !strings.HasPrefix(arg, "-") {
-			hidden[i] = Hidden
-		}
-		m := flagArgument.FindStringSubmatch(arg)
-		isSecret = m != nil && m[2] == ""
-	}
-	return hidden
-}

@@ -58,3 +58,43 @@ func TestHideCommand(t *testing.T) {
 		require.Equal(t, c[1], known.HideCommand(c[1]))
 	}
 }
+
+func TestHideCommandHidesWhatMayBeASecret(t *testing.T) {
+	for _, c := range [][2][]string{
+		{{"env", "AWS_SECRET_ACCESS_KEY=a/b+c", "worker"}, {"env", "AWS_SECRET_ACCESS_KEY=[hidden]", "worker"}},
+		{{"env", "SR_BASIC_AUTH_USER_INFO=id:a b", "GH_PAT=x", "PIN=42"}, {"env", "SR_BASIC_AUTH_USER_INFO=[hidden]", "GH_PAT=[hidden]", "PIN=[hidden]"}},
+		{{"env", "DB_PASSWORD=a b;c=d", `CONFIG={"sk": "a"}`, "SK=a{b}$C"}, {"env", "DB_PASSWORD=[hidden]", "CONFIG=[hidden]", "SK=[hidden]"}},
+		{{"docker", "run", "--env=STRIPE_SK=x", "-e", "DSN=y"}, {"docker", "run", "--env=STRIPE_SK=[hidden]", "-e", "DSN=[hidden]"}},
+		{{"java", "-Dbasic.auth.user.info=id:x", "-Dport=80"}, {"java", "-Dbasic.auth.user.info=[hidden]", "-Dport=80"}},
+		{{"worker", "-X", "sasl.jaas.config=M required a=b;"}, {"worker", "-X", "sasl.jaas.config=[hidden]"}},
+		{{"worker", "--secret-id", "x", "--credentials=y", "in"}, {"worker", "--secret-id", "[hidden]", "--credentials=[hidden]", "in"}},
+		{
+			{"bash", "-ec", `GH_PAT=x SK='a b' setup; export db_pw=y; worker --access-key-id z in`},
+			{"bash", "-ec", `GH_PAT=[hidden] SK='[hidden]' setup; export db_pw=[hidden]; worker --access-key-id [hidden] in`},
+		},
+	} {
+		require.Equal(t, c[1], Secrets(nil).HideCommand(c[0]))
+		require.Equal(t, c[1], Secrets(nil).HideCommand(c[1]))
+	}
+}
+
+func TestHideCommandKeepsWhatIsNoSecret(t *testing.T) {
+	for _, command := range [][]string{
+		{"env", "DATABASE_URL=postgres://{proxy:db}/shop{run}", "DEBUG=1", "EMPTY=", "python3", "keys.py", "--topic", "in", "--group=g"},
+		{"worker", "--tls-key", "{tls-dir}/client.key", "--keystore={tls-dir}/client.p12"},
+		{"sh", "-c", `N=$(psql -v ON_ERROR_STOP=1) PATH="$PATH:bin" GH_PAT=$PAT i=10 worker`},
+	} {
+		require.Equal(t, command, Secrets(nil).HideCommand(command))
+	}
+}
+
+func TestKnownSecretsThatLookLikeNamesAreHiddenWhole(t *testing.T) {
+	known := NewSecrets("my-key-7", "aKey7Q==")
+	require.Equal(t, []string{"mysql", "[hidden]", "-p[hidden]"}, known.HideCommand([]string{"mysql", "aKey7Q==", "-pmy-key-7"}))
+}
+
+func TestSecretsOfCommandsAreHiddenInOutput(t *testing.T) {
+	all := NewSecrets("horse").WithCommand([]string{"env", "GH_PAT=from-variable", "MODE=fast", "worker", "--auth", "from-flag"}).
+		WithScript("psql postgres://app:from-the-url@db")
+	require.Equal(t, "[hidden] [hidden] [hidden] [hidden] fast worker", all.Hide("horse from-variable from-flag from-the-url fast worker"))
+}

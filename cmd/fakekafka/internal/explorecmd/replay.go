@@ -22,7 +22,7 @@ func (f *Command) replayCommand(program, schedule string, known textfmt.Secrets)
 		case secret != "":
 			args = append(args, "-"+g.Name, public+textfmt.Hidden)
 		case g.Name == "setup" || g.Name == "check":
-			args = append(args, "-"+g.Name, known.HideArgument(g.Value))
+			args = append(args, "-"+g.Name, known.HideScript(g.Value))
 		case !g.IsBool:
 			args = append(args, "-"+g.Name, textfmt.HideSecrets(g.Value))
 		case g.Value == "true":
@@ -37,7 +37,7 @@ func (f *Command) replayCommand(program, schedule string, known textfmt.Secrets)
 
 // checkFilledIn rejects a replay command that still lacks a secret. Its worker would fail to log in.
 func (f *Command) checkFilledIn() error {
-	const advice = "%s has " + textfmt.Hidden + ", which a replay command prints in place of a password or token; write the secret there"
+	const advice = "%s has " + textfmt.Hidden + ", which a replay command prints in place of each value that may be a secret; write the value there"
 	isHidden := func(arg string) bool { return strings.Contains(arg, textfmt.Hidden) }
 	for _, g := range f.shared.Given {
 		if isHidden(g.Value) {

@@ -122,7 +122,7 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 
 // cannotRun hides secrets, because a misplaced quote makes the whole command the program's name.
 func (c *Config) cannotRun(err error) error {
-	return fmt.Errorf("cannot run the worker: %s", c.Secrets.HideArgument(err.Error()))
+	return fmt.Errorf("cannot run the worker: %s", c.Secrets.HideScript(err.Error()))
 }
 
 func (c *Config) validate() error {

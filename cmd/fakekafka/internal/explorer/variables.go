@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // variable is a value that a child finds in its environment, and a worker also in its arguments.
@@ -17,7 +18,7 @@ type variable struct{ placeholder, env, value string }
 type variables []variable
 
 // placeholder also matches ${NAME}, which belongs to a shell and has an empty submatch.
-var placeholder = regexp.MustCompile(`\$\{|\{(brokers|run|dir|tls-dir|schema-registry|instance|proxy:[\w:-]+)\}`)
+var placeholder = regexp.MustCompile(`\$\{|\{(` + textfmt.Placeholders + `)\}`)
 
 // perRun matches the use of a value that differs between simultaneous runs.
 var perRun = regexp.MustCompile(`(^|[^$])\{(run|dir)\}|FAKEKAFKA_RUN`)

@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Exit codes of "fakekafka run", as in a shell.
@@ -28,6 +29,16 @@ const (
 	urlVariable    = "FAKEKAFKA_HTTP_URL"
 	tlsDirVariable = "FAKEKAFKA_TLS_DIR"
 )
+
+// cannotRun returns the exit code and the error for a command that did not start. It hides secrets,
+// because a variable before the command becomes the program's name.
+func cannotRun(err error) (int, error) {
+	code := exitCannotRun
+	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		code = exitNotFound
+	}
+	return code, errors.New(textfmt.Secrets(nil).HideScript(err.Error()))
+}
 
 // runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
 // running after a signal, so that the command can commit and leave its groups.
@@ -43,10 +54,8 @@ func (s *session) runCommand(command []string, signals chan os.Signal) (int, err
 	cmd := program.Command(command)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, s.Stdout, s.Stderr
 	cmd.Env = append(inheritedEnv(), s.commandEnv()...)
-	if err := cmd.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
-		return exitNotFound, err
-	} else if err != nil {
-		return exitCannotRun, err
+	if err := cmd.Start(); err != nil {
+		return cannotRun(err)
 	}
 	if err := waitForwarding(cmd, signals, &witness); cmd.ProcessState == nil {
 		return console.ExitFailure, err
