@@ -63,3 +63,35 @@ func TestExploreInterruptsOptionalRunsForAReplay(t *testing.T) {
 	explores(t, flags+"-wait-limit 100h -max-failures 1", worker, 1, "confirmed: rejected-write", "cut by -max-failures")
 	explores(t, flags+"-wait-limit 20s", worker, 1, "not covered: input that arrives after a fault") // it runs again
 }
+
+func TestExploreRejectsAnUnusedProxy(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(server.Close)
+	addr := server.Listener.Addr().String()
+	const crashes, api = "-faults crash-before", "-url http://{proxy:api}/events"
+	spare := " -proxy api-2=" + addr
+	for name, c := range map[string]struct {
+		flags, worker string
+		code          int
+		text          string
+	}{
+		"bypassed":      {crashes, "-url " + server.URL, 2, "connect it to {proxy:api} or FAKEKAFKA_PROXY_API instead of " + addr},
+		"used":          {crashes, api, 0, "0 failures"},
+		"one of two":    {crashes + spare, api + " -park-url http://{proxy:api-2}/", 2, "-proxy api-2 in any run, so no fault reached that server; its arguments had"},
+		"replay":        {"-replay " + crashAfterProduce + spare, api, 0, "1 schedule passed"},
+		"other failure": {"-faults crash-after -max-failures 1", "-job -commit-first", 1, "records are missing"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			explores(t, "-out out -core -parallel 2 -proxy api="+addr+" "+c.flags, relayCommand(strings.Fields(c.worker)...), c.code, c.text)
+		})
+	}
+	t.Run("used only after a fault", func(t *testing.T) {
+		t.Parallel()
+		flags := []string{"-topic", "out", "-check", "true", "-core", "-faults", "http-error", "-proxy", "api=" + addr, "-proxy", "parked=" + addr}
+		worker := relayCommand("-url", "http://{proxy:api}/events", "-park-url", "http://{proxy:parked}/")
+		ends(t, exploreCommand(t, flags, worker), 0, "0 failures")
+	})
+}

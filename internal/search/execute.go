@@ -83,6 +83,11 @@ func (s *search) noteResult(a attempt, res result) {
 	case res.Failure == nil && !res.TimedOut() && len(a.faults.Faults()) == len(a.faults): // a condition adds waits
 		s.slowest = max(s.slowest, res.Baseline.Took)
 	}
+	for _, v := range res.Visits {
+		if v.API == fakekafka.External {
+			s.report.Calls[v.Resource] = true
+		}
+	}
 	if a.shortened && res.Failure == nil && res.Ending == inject.Finished {
 		s.hold = a.effort.Hold
 	}

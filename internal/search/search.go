@@ -108,7 +108,7 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 	s := &search{
 		settings: c, reporter: r, ctx: ctx, began: faketime.RealNow(), logged: faketime.RealNow(), cpuAtStart: cpuUsed(),
 		tried: map[uint64]outcome{}, shortFaults: map[uint64]shortFault{}, live: map[*inject.Run]bool{},
-		followed: map[schedule.Step]bool{}, mark: faketime.NewMark(),
+		followed: map[schedule.Step]bool{}, mark: faketime.NewMark(), report: report.Report{Calls: map[string]bool{}},
 	}
 	s.judge = judge.New(c.Promises, s.setting)
 	return s, nil

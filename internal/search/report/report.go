@@ -9,8 +9,10 @@ import (
 
 // Report is the result of a search. Package explore documents the fields that it exports.
 type Report struct {
-	Runs     int
-	Steps    []schedule.Step
+	Runs  int
+	Steps []schedule.Step
+	// Calls has the names of the External steps of all runs.
+	Calls    map[string]bool
 	Failures []Finding
 	// Flaky has the stalls that had no relation to their faults and did not recur. They are no failures.
 	Flaky      []Finding

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -35,15 +36,12 @@ func (r *run) connectionHint() string {
 	rejected := slices.ContainsFunc(r.k.Diagnoses(), func(d fakekafka.Diagnosis) bool {
 		return d.Kind == fakekafka.DiagnosisRejectedConnection
 	})
-	hasAddress := slices.ContainsFunc(r.Command, func(arg string) bool {
-		return slices.Contains(placeholder.FindAllString(arg, -1), "{brokers}")
-	})
 	switch {
 	case rejected && r.tlsDir != "":
 		return "a broker rejected a connection; the files for TLS are in FAKEKAFKA_TLS_DIR"
 	case rejected:
 		return "a broker rejected a connection"
-	case hasAddress:
+	case r.hasPlaceholder("{brokers}"):
 		return "its arguments had the brokers' addresses"
 	case r.fixed != nil:
 		return "does it connect to " + r.k.Bootstrap() + " or to KAFKA_BOOTSTRAP_SERVERS? -listen sets the first"
@@ -99,6 +97,31 @@ func (r *run) missingOutput(groups []string) error {
 		return fmt.Errorf("%s or to any other topic", text)
 	}
 	return nil
+}
+
+// unusedProxy returns an error if a proxy had no step, so that the search has tested nothing about
+// its server. The run without faults cannot decide that, because a worker may call a server only after
+// an error, for example to park a record.
+func (c *Config) unusedProxy(result *report.Report) error {
+	calls := slices.Collect(maps.Keys(result.Calls))
+	for _, p := range c.Proxies {
+		if !slices.ContainsFunc(calls, func(name string) bool { return strings.HasPrefix(name, p.Name+" ") }) {
+			return fmt.Errorf("the worker sent no request through -proxy %s in any run, so no fault reached that server; %s", p.Name, c.proxyHint(p))
+		}
+	}
+	return nil
+}
+
+// proxyHint asks about the address only if the worker's arguments lack it.
+func (c *Config) proxyHint(p Proxy) string {
+	if c.hasPlaceholder("{proxy:"+p.Name+"}") || c.hasPlaceholder("{proxy:"+p.Name+":port}") {
+		return "its arguments had the proxy's address, so load records that make it call the server, or remove the proxy"
+	}
+	return fmt.Sprintf("connect it to {proxy:%s} or %s instead of %s, or remove the proxy", p.Name, ProxyVariable(p.Name), p.Addr)
+}
+
+func (c *Config) hasPlaceholder(text string) bool {
+	return slices.ContainsFunc(c.Command, func(arg string) bool { return slices.Contains(placeholder.FindAllString(arg, -1), text) })
 }
 
 func (r *run) inputHint() string {

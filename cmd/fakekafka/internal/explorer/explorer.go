@@ -86,8 +86,8 @@ type shared struct {
 type abortError struct{ error }
 
 // Search runs the search until it is complete or ctx ends. The report is nil if the run without
-// faults did not pass. It can come with an error, if a later setup command failed. When Search
-// returns, no child process and no temporary file is left.
+// faults did not pass. It can come with an error, if a later setup command failed or a proxy was
+// never used. When Search returns, no child process and no temporary file is left.
 func Search(ctx context.Context, c Config) (*report.Report, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
@@ -116,6 +116,10 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	result, err := search.Run(s.ctx, scenario, command{s})
 	if aborted := new(abortError); errors.As(context.Cause(s.ctx), aborted) {
 		err = aborted.error
+	}
+	// A replay and a search that has ended early may have omitted the runs that need a proxy.
+	if err == nil && ctx.Err() == nil && len(result.Failures) == 0 && len(scenario.Replay) == 0 {
+		err = c.unusedProxy(result)
 	}
 	return result, err
 }
