@@ -112,8 +112,10 @@ const RejectedPartition Kind = "rejected-partition"
 // in the next one with several. Share groups are not affected.
 //
 // The application may continue or stop. The process is restarted when it exits, or has received no
-// records for [Scenario].StallLimit. A search uses this kind only if [Scenario].Faults lists it, because
-// a function that calls log.Fatal at such an error would end the test binary.
+// records for [Scenario].StallLimit.
+//
+// With [DefaultFaults], a search tries it on every child process. To try it on a function of
+// Cluster.Go, list it in [Scenario].Faults. A log.Fatal at that error then ends the test binary.
 const UnreadablePartition Kind = "unreadable-partition"
 
 // HTTPError responds to one HTTP request with 503 Service Unavailable and does not forward it. It applies
@@ -138,7 +140,7 @@ const (
 // DefaultFaults returns the default value of [Scenario].Faults. None of these kinds destroys data.
 //
 // A search that has all of them also tries [TakePartitions], [PermanentError], [RejectedWrite],
-// [RejectedPartition] and [HTTPError], under the conditions that those kinds describe.
+// [RejectedPartition], [UnreadablePartition] and [HTTPError], under the conditions that those kinds describe.
 func DefaultFaults() []Kind { return convert(schedule.Defaults(), publicKind) }
 
 func publicKind(k schedule.Kind) Kind { return Kind(k) }

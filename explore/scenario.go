@@ -23,7 +23,7 @@ type Scenario struct {
 	// and rebalance chart of each failure.
 	HTMLReport string
 
-	// Faults selects the kinds of fault. The default is [DefaultFaults], which implies five more.
+	// Faults selects the kinds of fault. The default is [DefaultFaults], which implies six more.
 	Faults []Kind
 	// Filter, if set, limits the search to the faults for which it returns true.
 	Filter func(Fault) bool

@@ -80,6 +80,14 @@ func TestExploreFindsADiscardedPoll(t *testing.T) {
 	explores(t, flags, relayCommand("-discard"), 1, "unreadable-partition:worker/Fetch/in#1", "still handle its records")
 }
 
+// The limits only shorten the other faults of the core.
+func TestExploreFindsADiscardedPollByDefault(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const flags = "-topic in:2 -out out -core -stall-limit 2s -outage-limit 1s -parallel 8 -max-failures 1"
+	explores(t, flags, relayCommand("-drop-poll"), 1, "unreadable-partition:worker/Fetch/in#1,late-input", "still handle its records")
+}
+
 func TestExploreIsInconclusive(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

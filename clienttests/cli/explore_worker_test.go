@@ -35,6 +35,7 @@ type relay struct {
 	earliest, commitAtExit, discard  bool
 	noCommit, registry, offsets      string
 	skip, count, buffer, old         bool
+	dropPoll                         bool
 	parkURL                          string
 	exitAt                           int
 	fetched                          chan struct{} // receives after a Fetch
@@ -61,6 +62,7 @@ func worker(args []string) int {
 	fs.BoolVar(&r.earliest, "earliest", false, "start at the first record if the group has no commit")
 	fs.BoolVar(&r.commitAtExit, "commit-at-exit", false, "also commit after SIGTERM")
 	fs.BoolVar(&r.discard, "discard", false, "at a poll with an error, commit its records and exit")
+	fs.BoolVar(&r.dropPoll, "drop-poll", false, "at a poll with an error, go on without its records")
 	fs.BoolVar(&r.job, "job", false, "exit after one record")
 	fs.BoolVar(&r.stamp, "stamp", false, "add the process ID to each value")
 	fs.BoolVar(&r.outbox, "outbox", false, "when the file go exists in the run's directory, create the file done")
@@ -148,6 +150,9 @@ func (r *relay) run(ctx context.Context) error {
 		records := fetches.Records()
 		if r.discard && fetches.Err() != nil && len(records) > 0 {
 			return cl.CommitRecords(ctx, records...)
+		}
+		if r.dropPoll && fetches.Err() != nil {
+			continue
 		}
 		if r.buffer && len(records) > 0 {
 			err := cl.CommitRecords(ctx, records...)

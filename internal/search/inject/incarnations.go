@@ -60,7 +60,7 @@ func (inc *incarnation) ended() bool { return inc.process.Context().Err() != nil
 // visit returns a step with what is known about the incarnation. The caller holds mu.
 func (inc *incarnation) visit(s schedule.Step) schedule.Visit {
 	return schedule.Visit{
-		Step: s, Incarnation: inc.process.Incarnation(),
+		Step: s, Incarnation: inc.process.Incarnation(), Child: inc.HasChild(),
 		Group: inc.group, Share: inc.share, Transactional: inc.transactional, FetchSession: inc.fetchSession,
 		Movable: inc.movable, Immovable: inc.immovable,
 	}

@@ -43,7 +43,10 @@ func firesAt(f schedule.Fault, s schedule.Step, divisible bool) bool {
 
 // forClient moves a fault to the client's process if it may fire there. The caller holds mu.
 func (in *injector) forClient(f schedule.Fault, cl *client) schedule.Fault {
-	if in.anyInstance && cl.group != "" && in.baseline.Groups[f.Step.Process] == cl.group {
+	inSameGroup := cl.group != "" && in.baseline.Groups[f.Step.Process] == cl.group
+	// The default faults imply this kind only for a child, because a function may call log.Fatal.
+	mayEndTest := f.Kind == schedule.UnreadablePartition && in.baseline.Children[f.Step.Process] && !cl.HasChild()
+	if in.anyInstance && inSameGroup && !mayEndTest {
 		f.Step.Process = cl.process.Name()
 	}
 	return f

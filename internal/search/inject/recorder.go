@@ -138,7 +138,7 @@ func (rec *recorder) noteExclusive() {
 // baseline summarizes the processes of the run, without Took, UsesRetention and Archived. The caller holds mu.
 func (rec *recorder) baseline() plan.Baseline {
 	b := plan.Baseline{
-		Members: map[plan.Membership]int{}, Groups: map[string]string{},
+		Members: map[plan.Membership]int{}, Groups: map[string]string{}, Children: map[string]bool{},
 		Processes: len(rec.latest), Starts: len(rec.incarnations), NeverJoins: rec.neverJoins(),
 		Calls: rec.calls.snapshot(), Gaps: slices.Clip(rec.gaps), ShortTimers: true, Exclusive: rec.exclusive,
 		Written: sorted.Keys(rec.written),
@@ -147,6 +147,9 @@ func (rec *recorder) baseline() plan.Baseline {
 		for group, n := range inc.joins {
 			key := plan.Membership{Process: p.Name(), Group: group}
 			b.Members[key] = max(b.Members[key], n)
+		}
+		if inc.HasChild() {
+			b.Children[p.Name()] = true
 		}
 		if inc.group != "" {
 			b.Groups[p.Name()] = inc.group

@@ -6,6 +6,7 @@ import "time"
 type Baseline struct {
 	Members     map[Membership]int // how many members each process had
 	Groups      map[string]string  // by process
+	Children    map[string]bool    // by process; see schedule.Visit.Child
 	Calls       map[string]Calls   // by the name of an External step
 	Gaps        []Gap              // in the order of their steps
 	Written     []string           // the sorted topics of all Produce requests, even those that are no steps

@@ -48,6 +48,9 @@ func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
 	if k == schedule.HTTPError {
 		return c.hasDefaults()
 	}
+	if k == schedule.UnreadablePartition { // a correct log.Fatal in a function would end the test binary
+		return c.hasDefaults() && v.Child
+	}
 	if k == schedule.TakePartitions {
 		// A scenario that filters out rebalances or evictions accepts what its application does when it
 		// loses a partition.

@@ -165,9 +165,16 @@ func (p *planner) planCore() {
 			p.addToCore(schedule.AnyRole, slices.Concat(p.writes, p.reads), cl.kinds...)
 		}
 	}
-	// A client that fetches each partition by itself has no records to lose at its first fetch.
-	p.addToCore(schedule.Fetches, p.upToOccurrence(2), schedule.UnreadablePartition)
+	if slices.Contains(p.Faults, schedule.UnreadablePartition) { // if it is only implied, it is optional
+		p.addUnreadablePartitions(&p.tiers.Core)
+	}
 	p.addToCore(schedule.AnyRole, p.firstInFlight(p.visits), schedule.TakePartitions)
+}
+
+// addUnreadablePartitions uses two fetches, because a client that fetches each partition by itself has
+// no records to lose at its first.
+func (p *planner) addUnreadablePartitions(tier *[]schedule.Schedule) {
+	p.addFirstAllowed(tier, schedule.Fetches, p.upToOccurrence(2), []schedule.Kind{schedule.UnreadablePartition})
 }
 
 func (p *planner) addClasses(tier *[]schedule.Schedule, visits []schedule.Visit) {
@@ -211,6 +218,7 @@ func (p *planner) planOptional() {
 	for _, v := range p.firstPartial {
 		p.add(&p.tiers.Optional, schedule.RejectedLastPartition, v)
 	}
+	p.addUnreadablePartitions(&p.tiers.Optional)
 }
 
 // planRemaining adds every allowed fault that is in no tier yet.

@@ -160,7 +160,7 @@ func TestCoreRestartsOnlyAProducerInOneGap(t *testing.T) {
 	require.Equal(t, "[][]", occurrences(Options{Faults: restart, Filter: func(f schedule.Fault) bool { return f.Kind != schedule.Restart }}, producer))
 }
 
-func TestUnreadablePartitionIsPlannedOnlyIfListed(t *testing.T) {
+func TestUnreadablePartitionIsPlannedForAFunctionOnlyIfListed(t *testing.T) {
 	visits := relayVisits()
 	for n := 2; n <= 3; n++ {
 		visits = append(visits, schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.Fetch, Occurrence: n}})
@@ -171,6 +171,23 @@ func TestUnreadablePartitionIsPlannedOnlyIfListed(t *testing.T) {
 	p := planOf(Options{Faults: append(schedule.Defaults(), schedule.UnreadablePartition)}, false, visits)
 	require.Equal(t, "[unreadable-partition:w/Fetch#1 unreadable-partition:w/Fetch#2]", only(schedule.UnreadablePartition, p.Core))
 	require.Equal(t, "[unreadable-partition:w/Fetch#3]", only(schedule.UnreadablePartition, p.Repeats))
+}
+
+func TestDefaultFaultsImplyAnUnreadablePartitionForAChild(t *testing.T) {
+	visits := relayVisits() // of a function
+	for n := 1; n <= 3; n++ {
+		visits = append(visits, schedule.Visit{Step: schedule.Step{Process: "child", API: fakekafka.Fetch, Occurrence: n}, Child: true})
+	}
+	p := planOf(Options{}, false, visits)
+	require.NotContains(t, fmt.Sprint(p.Core), schedule.UnreadablePartition, "a budget for the rest of the core must stay sufficient")
+	require.Equal(t, "[unreadable-partition:child/Fetch#1 unreadable-partition:child/Fetch#2]", fmt.Sprint(p.Optional))
+	require.Equal(t, "[unreadable-partition:child/Fetch#3]", only(schedule.UnreadablePartition, p.Repeats))
+	require.Contains(t, fmt.Sprint(p.WithLateInput()), "unreadable-partition:child/Fetch#1,late-input")
+
+	withoutIt := func(f schedule.Fault) bool { return f.Kind != schedule.UnreadablePartition }
+	for _, o := range []Options{{Filter: withoutIt}, {Faults: []schedule.Kind{schedule.CrashAfter}}} {
+		require.NotContains(t, fmt.Sprint(planOf(o, false, visits)), schedule.UnreadablePartition)
+	}
 }
 
 func TestDefaultFaultsImplyHTTPError(t *testing.T) {

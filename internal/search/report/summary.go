@@ -76,7 +76,7 @@ func (r *Report) limits() string {
 		fmt.Fprintf(&b, "\nnot covered: %s %s", schedule.TakePartitions, obstacle)
 	}
 	if r.PollFailed && !r.PollCovered {
-		b.WriteString("\nnot covered: a commit past a discarded poll; that needs two partitions on one broker, and more input after the first fetch")
+		b.WriteString("\nnot covered: a commit past a discarded poll; that needs two partitions on one broker, each with more input after the first fetch")
 	}
 	for _, text := range r.Uncovered {
 		b.WriteString("\nnot covered: " + text)

@@ -9,6 +9,7 @@ const MaxSteps = 10_000
 type Visit struct {
 	Step
 	Incarnation    int    // of the process, from 1
+	Child          bool   // the process is a child process, so its exit does not end the test binary
 	Call           Call   // zero unless its content is known
 	HTTP           bool   // it is a call for which the search can make up an HTTP response
 	Topic          string // the request's topic, if it has one
