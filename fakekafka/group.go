@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
@@ -101,6 +102,14 @@ func (g *Group) checkID() error {
 		return fmt.Errorf("the group's name has %d bytes; Kafka allows %d", len(g.id), math.MaxInt16)
 	}
 	return nil
+}
+
+// checkNameAtEnd makes the end of the test report a call that has succeeded for a misspelled group. A real
+// cluster forgets deleted groups, and a search's fault can end a run before its groups exist.
+func (g *Group) checkNameAtEnd(call, remedy string) {
+	if k := g.k; !k.IsReal() && !k.hasFaults() {
+		k.embedded().Faults.NoteGroupCall(fault.GroupCall{Scope: k.core.Prefix, Group: g.id, Name: call, Remedy: remedy})
+	}
 }
 
 // State returns a consistent snapshot of the group. If the group does not exist, Protocol and
@@ -206,15 +215,21 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	c := g.k.progress()
 	wanted := "a stable group of " + count(n, "member")
 	err := g.untilMembers(ctx, c, n, c.Replacements(g.id, n), wanted, func() (bool, string) { return c.Stable(g.id, n) })
+	if err == nil && n == 0 {
+		name := fmt.Sprintf(g.k.pick("Group(%q).AwaitStable(t, 0)", "the wait for 0 members of %q"), g.id)
+		g.checkNameAtEnd(name, "correct the name; to check that a group does not exist, "+g.k.pick("use Cluster.Groups", "list the groups"))
+	}
 	return g.explain(err, diagnose.Wait{For: diagnose.Members, Size: n, ExactSize: true})
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
 // assignment. That includes partitions that have been added to a subscribed topic, and the effects
-// of calls such as [MemberHandle.Fence] on members that are not paused. With n = 0 it waits
-// until the group is empty or does not exist. If the client of a static member is gone, a starting
-// process has as much time to replace it as in [Group.AwaitLag]. After a restart, that applies to each
-// static member of the process.
+// of calls such as [MemberHandle.Fence] on members that are not paused. If the client of a static
+// member is gone, a starting process has as much time to replace it as in [Group.AwaitLag]. After a
+// restart, that applies to each static member of the process.
+//
+// With n = 0 it waits until the group is empty or does not exist. A misspelled group fails the test at
+// its end, as for [Group.Hold], except on a real cluster.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members. It does not
 // return while a client waits that was never admitted, unless [Group.Admit] has left it out.

@@ -45,6 +45,9 @@ var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Lea
 // A blocked request also blocks all later requests on its connection, as in Kafka. Most clients
 // send heartbeats and commits on one connection, so a hold of Beat or RevokeAck stops that member's
 // commits, and a hold of Commit stops its heartbeats.
+//
+// The group need not exist yet. The test fails at its end if the group has never existed and no
+// client has asked for it, while the cluster or scope has had another group.
 func (g *Group) Hold(step Step) *Hold {
 	g.k.helper.Helper()
 	if err := g.checkID(); err != nil {
@@ -58,7 +61,7 @@ func (g *Group) Hold(step Step) *Hold {
 			h.once.Do(func() {}) // there is nothing to release
 			return h
 		}
-		g.k.addHold(h)
+		g.addHold(h)
 		return h
 	}
 	h := &Hold{k: g.k, group: g, step: step}
@@ -82,9 +85,14 @@ func (g *Group) Hold(step Step) *Hold {
 		return h
 	}
 	g.k.embedded().Faults.AddRule(h.rule)
-	g.k.addHold(h)
+	g.addHold(h)
 	g.k.settle()
 	return h
+}
+
+func (g *Group) addHold(h *Hold) {
+	g.checkNameAtEnd(h.Name(), "correct the name, or remove the hold")
+	g.k.addHold(h)
 }
 
 // unreachedSteps explains why a group with members may not reach a step. The reason for Commit

@@ -171,3 +171,19 @@ func TestWaitForRecordsEndsWithItsClient(t *testing.T) {
 	handler.ServeHTTP(w, r)
 	require.Equal(t, http.StatusConflict, w.Code)
 }
+
+func TestFaultCheckCoversMisspelledGroups(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t)
+	h, err := web.NewHandler(k)
+	require.NoError(t, err)
+	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
+	require.Equal(t, http.StatusOK, post(h, "faults", `{"group":"biling","step":"Commit","action":"hold"}`).Code)
+	require.Equal(t, http.StatusOK, get(h, "/api/v1/groups/biling/wait/stable?members=0", "[::1]:1", "").Code)
+	check := get(h, "/api/v1/check/faults", "[::1]:1", "")
+	require.Equal(t, http.StatusConflict, check.Code)
+	require.Equal(t, 2, strings.Count(check.Body.String(), "names a group that has never existed"))
+
+	k.Join("biling", fakekafka.Member{Topics: []string{"orders"}})
+	require.Equal(t, http.StatusOK, get(h, "/api/v1/check/faults", "[::1]:1", "").Code)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -29,6 +30,7 @@ type Deps struct {
 // MemberTracker follows the clients of groups. coordinator.Groups documents its methods.
 type MemberTracker interface {
 	Blocked(*transport.Request)
+	Ledger() *ledger.Ledger
 	Resumed(triedToReconnect func(client, member string, broker int32) bool)
 }
 
@@ -63,8 +65,9 @@ type Injector struct {
 	delays delays
 	scoped atomic.Bool // the cluster has had a scope
 
-	affected affected
-	unknown  unknownClients
+	affected   affected
+	unknown    unknownClients
+	groupCalls groupCalls
 }
 
 // New returns an injector without rules or pauses.

@@ -31,7 +31,7 @@ func (in *Injector) UnmatchedIn(scope *Scope) []string {
 		}
 		r.mu.Unlock()
 	}
-	return append(names, in.unknownIn(prefix)...)
+	return slices.Concat(names, in.unknownIn(prefix), in.unknownGroupsIn(prefix))
 }
 
 // describeUnused describes a rule that never acted, with the likely reason and its source location.

@@ -61,7 +61,8 @@ func (in *Injector) EndScope(s *Scope) (unused []string) {
 	unused, s.idle = s.idle, nil
 	in.rules.mu.Unlock()
 	defer in.forgetUnknown(s.Prefix)
-	return append(unused, in.unknownIn(s.Prefix)...)
+	defer in.forgetGroupCalls(s.Prefix)
+	return slices.Concat(unused, in.unknownIn(s.Prefix), in.unknownGroupsIn(s.Prefix))
 }
 
 // isFrom reports whether the rule selects a client. In a scope, it may have either form of the name.

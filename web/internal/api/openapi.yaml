@@ -1162,6 +1162,7 @@ paths:
       description: |
         Removed rules count too. The holds of steps do not.
         The check also fails after dropping the connections of a client that has never sent a request.
+        It fails after the hold of a step, or a wait for 0 members, if no client has asked for that group and only other groups have existed.
         It fails too if no client has ever used an address of a crashed instance, and a consumer has connected to the
         cluster's address between the instance's start and its crash.
       responses:
