@@ -103,6 +103,9 @@ func busyOrUnread(c *progress.Checker) []string {
 //   - If there is input, every process has connected to its own address and logged in, unless the test
 //     has stopped or crashed it. Input means records that the test has written through a [TopicHandle]
 //     and no client has fetched.
+//   - The broker does not keep rejecting the login, join or access of a client that may be the reader of
+//     input. The errors of fault rules and of lockstep do not count. A client that has stopped trying
+//     can delay the wait by 60% of [WaitLimit].
 //   - No consumer asks for a misspelling of a topic with input, as [Group.AwaitLag] defines it.
 //
 // If the application commits only after it has written, call RequireNoMore afterwards to assert that

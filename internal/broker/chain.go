@@ -27,6 +27,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.rejectUnserved,
 		c.Faults.Inject,
 		c.recoverPanic,
+		transport.TrackLockouts,
 		c.Processes.Track,
 		c.Processes.CountJoins,
 	}, c.Authorizer.Protect(c.withFastRestart(c.withinMemory(c.durable(c.dispatch)))))

@@ -51,6 +51,7 @@ func (c *call) need(action acl.Action, alternatives ...acl.Action) bool {
 	if allowed || slices.ContainsFunc(alternatives, c.may) {
 		return true
 	}
+	c.noteLockout(action)
 	c.reportDenial(action, deniedBy)
 	return false
 }

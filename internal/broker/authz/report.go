@@ -44,6 +44,16 @@ func (c *call) reportDenial(action acl.Action, deniedBy *acl.ACL) {
 	})
 }
 
+// noteLockout records a denial for the waits. A missing topic has no records that a client could miss.
+func (c *call) noteLockout(action acl.Action) {
+	switch {
+	case action.Type == acl.Group:
+		c.NoteDeniedGroup(action.Name)
+	case action.Type == acl.Topic && c.a.meta.HasTopic(action.Name):
+		c.NoteDeniedTopic(action.Name)
+	}
+}
+
 // reportChange adds changed ACLs to the timeline. It runs on the loop.
 func (a *Authorizer) reportChange(added, removed []acl.ACL) {
 	report := func(kind model.EventKind, acls []acl.ACL) {

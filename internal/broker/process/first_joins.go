@@ -44,9 +44,9 @@ func (reg *Registry) noteJoin(r *transport.Request, response protocol.Response) 
 	j := firstJoin{seenAt: time.Now(), backsOff: r.Traits().Has(clientprofile.DisconnectsToRejoin)}
 	switch resp := response.(type) {
 	case *kmsg.JoinGroupResponse:
-		j.isFutile = isFinalError(wire.Code(resp.ErrorCode))
+		j.isFutile = wire.RejectsJoin(wire.Code(resp.ErrorCode))
 	case *kmsg.SyncGroupResponse:
-		j.isDone, j.isFutile = resp.ErrorCode == 0, isFinalError(wire.Code(resp.ErrorCode))
+		j.isDone, j.isFutile = resp.ErrorCode == 0, wire.RejectsJoin(wire.Code(resp.ErrorCode))
 	}
 	if l.firstJoins == nil {
 		l.firstJoins = map[string]firstJoin{}
@@ -55,15 +55,6 @@ func (reg *Registry) noteJoin(r *transport.Request, response protocol.Response) 
 	if j.isFutile {
 		reg.Loop.Notify()
 	}
-}
-
-func isFinalError(code wire.Code) bool {
-	switch code {
-	case wire.None, wire.MemberIDRequired, wire.UnknownMemberID, wire.IllegalGeneration, wire.RebalanceInProgress,
-		wire.NotCoordinator, wire.CoordinatorNotAvailable, wire.CoordinatorLoadInProgress:
-		return false
-	}
-	return true
 }
 
 // UnfinishedJoin is a running process that has begun its first join of a group, and has no assignment yet.

@@ -116,7 +116,7 @@ func (s *startup) lacksGroups() bool { return len(s.joined) < len(s.expected) }
 // noteWork records a request that shows that its process has started.
 func noteWork(r *transport.Request) {
 	o := r.Session.Owner
-	if o == nil || r.Key == wire.ApiVersions || r.Key == wire.SASLHandshake || r.Key == wire.SASLAuthenticate {
+	if o == nil || wire.PrecedesLogin(r.Key) {
 		return
 	}
 	if o.ServedAt.Load() == 0 {

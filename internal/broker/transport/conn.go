@@ -31,8 +31,9 @@ type Conn struct {
 	tls       *tlsStream                 // nil if the listener does not use TLS
 	principal concurrent.Pointer[string] // nil before authentication
 	authTimer *time.Timer
-	rejected  error // see Reject
-	silent    bool  // see Request.Swallow
+	isServed  atomic.Bool // a request has got past the handshake and the login
+	rejected  error       // see Reject
+	silent    bool        // see Request.Swallow
 
 	input  input
 	frames *wire.FrameReader

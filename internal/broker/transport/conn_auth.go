@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -9,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/collections/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
@@ -94,8 +92,10 @@ func (c *Conn) noteRejection(problem string) (text string, isNew bool) {
 		who = fmt.Sprintf("a client of process %.100q", c.Owner.Name)
 	}
 	text = fmt.Sprintf("%s on listener %s %s", who, c.Listener.Name, problem)
-	scope := cmp.Or(journal.ScopeOf(c.FullName(c.ClientID())), c.Scope())
-	return text, c.server.set.Realm.Rejections.Add(scope, text)
+	if !c.isServed.Load() { // later problems, such as an expired session, end with a new connection
+		c.addLockout(Lockout{reconnects: true})
+	}
+	return text, c.server.set.Realm.Rejections.Add(c.likelyScope(), text)
 }
 
 // frameError returns the error for a bad frame size, with a diagnosis if the cause is known.

@@ -63,6 +63,7 @@ type Servers struct {
 	release   *release.Release
 	decoding  *budget
 	givenUp   givenUp
+	lockouts  lockouts
 	watched   atomic.Int64 // see connState
 	connIDs   atomic.Uint64
 	turns     atomic.Int64 // see sleepAlone

@@ -15,7 +15,8 @@ import (
 )
 
 // Input is the records that the test has produced and no client has fetched. It is no lag if the service
-// has not started, or if it reads a misspelled topic. This file keeps the waits from passing then.
+// has not started, is rejected by the broker, or reads a misspelled topic. This file and lockouts.go keep the
+// waits from passing then.
 
 // UnreadInput describes the scope's processes and consumers that have yet to find its input. It needs the
 // embedded broker.
@@ -24,7 +25,11 @@ func (c *Checker) UnreadInput() []string {
 	for _, g := range c.groups() {
 		wants = append(append(wants, g.wants()...), g.autoCreated()...)
 	}
-	return append(c.reasons(c.unconnectedProcesses), c.missedInput(wants, nil)...)
+	absent := c.reasons(c.unconnectedProcesses)
+	if len(absent) == 0 { // both would name a process that cannot log in
+		absent = c.lockedOutClients()
+	}
+	return append(absent, c.missedInput(wants, nil)...)
 }
 
 // missesInput is UnreadInput for the consumers that are members of the group, or may be about to join it.
@@ -57,6 +62,18 @@ func (c *Checker) topicsWithInput(prefix string) (all []string) {
 		}
 	}
 	return all
+}
+
+// withoutSubscribed deletes the topics that a member in the scope subscribes to, because their input is lag.
+func (c *Checker) withoutSubscribed(topics []string) []string {
+	if len(topics) == 0 {
+		return nil
+	}
+	for _, g := range c.groups() {
+		subscribed := g.subscribed()
+		topics = slices.DeleteFunc(topics, func(topic string) bool { return subscribed[topic] })
+	}
+	return topics
 }
 
 // unconnectedProcesses describes the processes that may be the readers of the input in their scope. Their
@@ -177,9 +194,8 @@ func (c *Checker) missedInput(wants []want, read map[string]bool) (found []strin
 	if len(unread) == 0 {
 		return nil
 	}
+	unread = c.withoutSubscribed(unread)
 	for _, g := range c.groups() {
-		subscribed := g.subscribed()
-		unread = slices.DeleteFunc(unread, func(topic string) bool { return subscribed[topic] })
 		wants = slices.DeleteFunc(wants, func(w want) bool {
 			_, wasDeleted := g.ledger.Ownership.Deletion(w.topic)
 			return wasDeleted

@@ -7,7 +7,7 @@
 //   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
 //     that are going on (fetching.go).
 //   - What is unknown or about to change is not done (controls.go, processes.go, joiners.go, steps.go).
-//   - Nor is input that a service has yet to find (input.go).
+//   - Nor is input that a service has yet to find (input.go), or may not read (lockouts.go).
 //
 // A wait evaluates its condition only when the reason for its last failure has ended (obstacle.go).
 //

@@ -105,6 +105,11 @@ func Features() []Feature {
 	}
 }
 
+// PrecedesLogin reports whether a client sends the requests of an API before it has logged in.
+func PrecedesLogin(k Key) bool {
+	return k == ApiVersions || k == SASLHandshake || k == SASLAuthenticate
+}
+
 // OnlyDescribes reports whether an API reads the state of topics, groups or transactions, but no records.
 func OnlyDescribes(k Key) bool {
 	switch k {

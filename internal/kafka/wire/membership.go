@@ -43,6 +43,17 @@ func JoinOf(req kmsg.Request) (_ Member, ok bool) {
 	return Member{}, false
 }
 
+// RejectsJoin reports whether an error keeps a client out of a group. The others are steps of a join, of a
+// rebalance or of a coordinator's move.
+func RejectsJoin(code Code) bool {
+	switch code {
+	case None, MemberIDRequired, UnknownMemberID, IllegalGeneration, RebalanceInProgress,
+		NotCoordinator, CoordinatorNotAvailable, CoordinatorLoadInProgress:
+		return false
+	}
+	return true
+}
+
 // IdentifiesConsumer reports whether a request shows that its sender uses a group to share
 // partitions. Classic groups have other purposes too, as in Kafka Connect, and only JoinGroup names
 // the purpose. In the other protocols, any heartbeat identifies a consumer.
