@@ -167,7 +167,8 @@ func TestFailureExplainsUnreachedHold(t *testing.T) {
 		} {
 			f.timeout(fmt.Sprintf("%s/%v", c.group, c.step), c.want, reachesHold(k.Group(c.group), c.step))
 		}
-		rec := faketb.New(t) // also fails at the end, for the unused rule
+		k.Join("none", fakekafka.Member{Topics: []string{"orders"}}) // or its hold would fail this test
+		rec := faketb.New(t)                                         // also fails at the end, for the unused rule
 		h := f.start(rec, fakekafka.Topic("orders", 2)).On(fakekafka.Fetch).Topic("oders").HoldReply()
 		f.timeout("rule", `there is no topic "oders"`, h.Reached)
 		h.Release()

@@ -345,7 +345,7 @@ def test_a_hold_that_blocks_fails_beside_a_fixtures_fault(
         def test_request(kafka, producer): block(kafka, producer)
         def test_step(kafka, member): kafka.group("billing").hold("Beat").wait_held(timeout=60)
         def test_removed(kafka, producer): block(kafka, producer).remove()
-        def test_not_reached(kafka): kafka.group("audit").hold("Leave")
+        def test_not_reached(kafka): kafka.group("billing").hold("Leave")
         def test_no_hold(kafka): kafka.fault("DeleteGroups", "drop", optional=True)
 
         @pytest.fixture(scope="class")
