@@ -25,8 +25,10 @@ func dialOpts(c fakekafka.ClientConfig) []kgo.Opt {
 		if dial == nil {
 			dial = (&net.Dialer{Timeout: 10 * time.Second}).DialContext
 		}
-		m := &memberDialer{next: dial, clients: map[any]bool{}, downSince: map[string]time.Time{}}
-		dial, opts = m.dial, append(opts, kgo.WithHooks(m))
+		if !atLeast1225() { // later releases retry a heartbeat that cannot connect
+			m := &memberDialer{next: dial, clients: map[any]*kgo.Client{}, downSince: map[string]time.Time{}}
+			dial, opts = m.dial, append(opts, kgo.WithHooks(m))
+		}
 	}
 	switch {
 	case dial != nil && c.TLS != nil: // franz-go rejects a dialer together with a TLS configuration
@@ -66,39 +68,62 @@ const outageGrace = 2500 * time.Millisecond
 
 // memberDialer lets a group member survive an outage that would have passed between two heartbeats
 // at the default interval. franz-go ends the session if a heartbeat cannot connect, so during that
-// time the dialer reports failures as temporary, and franz-go retries. The dials of the
-// application's own requests still fail at once. A commit also survives, because franz-go then looks
-// up the coordinator under the client's context, and shares that lookup with the heartbeat.
+// time the dialer reports failures as temporary, and franz-go retries. The dials of joins, of a producer
+// and of the application's own requests still fail at once. From 1.21 a commit survives, because franz-go
+// then looks up the coordinator, and shares that lookup with the heartbeat.
 type memberDialer struct {
 	next   dialFunc
 	member atomic.Bool
 
 	mu        sync.Mutex           // a sync.Map would double the time to compile this package
-	clients   map[any]bool         // the context of each client that has these options
+	clients   map[any]*kgo.Client  // those that have these options, by their context
 	downSince map[string]time.Time // by address
 }
 
 func (m *memberDialer) OnNewClient(cl *kgo.Client) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.clients[cl.Context()] = true
+	m.clients[cl.Context()] = cl
 }
 
-// inBackground reports whether ctx derives from a client's own context, as that of a heartbeat does.
-// Marking that context with a value would take kgo.WithContext, and replace the application's.
-func (m *memberDialer) inBackground(ctx context.Context) bool {
+// servesSession reports whether ctx derives from the context of a client's group, as that of a heartbeat
+// does, or is that of a coordinator lookup. A commit in a callback derives from the client's context.
+// Marking a context with a value would take kgo.WithContext, and replace the application's.
+func (m *memberDialer) servesSession(ctx context.Context) bool {
+	var child reflect.Value
 	for v := reflect.ValueOf(ctx); v.Kind() == reflect.Pointer && v.Elem().Kind() == reflect.Struct; {
-		if m.clients[v.Interface()] {
-			return true
+		if cl := m.clients[v.Interface()]; cl != nil {
+			return child.IsValid() && (child.Pointer() == groupContext(cl) || isLookup(child))
 		}
 		// A derived context embeds its parent.
 		parent := v.Elem().FieldByName("Context")
 		if parent.Kind() != reflect.Interface || !parent.CanInterface() {
 			break
 		}
-		v = parent.Elem()
+		child, v = v, parent.Elem()
 	}
 	return false
+}
+
+// isLookup reports whether ctx adds the value with which franz-go marks a coordinator lookup.
+func isLookup(ctx reflect.Value) bool {
+	key := ctx.Elem().FieldByName("key")
+	return key.Kind() == reflect.Interface && reflect.Indirect(key.Elem()).String() == "no_shard_retry"
+}
+
+// groupContext returns the address of cl.consumer.g.ctx, or zero if the client has no group.
+func groupContext(cl *kgo.Client) uintptr {
+	v := reflect.ValueOf(cl)
+	for _, field := range []string{"consumer", "g", "ctx"} {
+		if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+			return 0
+		}
+		v = v.FieldByName(field)
+	}
+	if v.Kind() != reflect.Interface || v.Elem().Kind() != reflect.Pointer {
+		return 0
+	}
+	return v.Elem().Pointer()
 }
 
 func (m *memberDialer) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
@@ -117,7 +142,7 @@ func (m *memberDialer) dial(ctx context.Context, network, addr string) (net.Conn
 		if m.downSince[addr].IsZero() {
 			m.downSince[addr] = time.Now()
 		}
-		if m.inBackground(ctx) && time.Since(m.downSince[addr]) < outageGrace {
+		if m.servesSession(ctx) && time.Since(m.downSince[addr]) < outageGrace {
 			err = &net.OpError{Op: "dial", Net: network, Err: temporary(err.Error())}
 		}
 	}

@@ -100,3 +100,28 @@ func commit(ctx context.Context, cl *kgo.Client, group string, r *kgo.Record) er
 	}
 	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
 }
+
+// The dialer's grace for heartbeats must not save the commit in OnPartitionsRevoked.
+func TestFinalCommitInAnOutageEndsAsAtDefaults(t *testing.T) {
+	t.Parallel()
+	commits := func(opts ...fk.ClientOption) (ok bool) {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			k.Topic("orders").Produce(fk.V("a"))
+			cl := newClient(t, kgotest.Opts(k, "worker", opts...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
+				kgo.DisableAutoCommit(), kgo.OnPartitionsRevoked(func(ctx context.Context, cl *kgo.Client, lost map[string][]int32) {
+					if len(lost) > 0 {
+						k.Broker(1).Stop()
+						time.AfterFunc(1200*time.Millisecond, func() { k.Broker(1).Start() })
+						ok = cl.CommitUncommittedOffsets(ctx) == nil
+					}
+				}))
+			must(t, cl.PollFetches(t.Context()).Err())
+			cl.Close()
+			time.Sleep(2 * time.Second)
+		}, fk.Topic("orders", 1))
+		return ok
+	}
+	if short, own := commits(), commits(fk.KeepTimers()); short != own {
+		t.Errorf("committed with the adapter's timers: %v, with KeepTimers: %v", short, own)
+	}
+}

@@ -2,7 +2,6 @@ package kgotest
 
 import (
 	"math"
-	"reflect"
 	"sync"
 	"time"
 
@@ -16,13 +15,6 @@ const (
 	quickBackoff  = 250 * time.Millisecond
 	defaultMinAge = 5 * time.Second
 )
-
-// usesRetryBackoff reports whether the quick retries follow RetryBackoffFn, as they do from franz-go
-// 1.22.5. A test binary does not record its modules' versions, so a field of that release identifies it.
-func usesRetryBackoff() bool {
-	_, ok := reflect.TypeFor[kgo.Record]().FieldByName("contextFromProduce")
-	return ok
-}
 
 // topicPacer keeps the time for which a producer waits for a topic that it has not found yet.
 //
@@ -48,7 +40,7 @@ func (p *topicPacer) OnNewClient(cl *kgo.Client) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.limit, p.closed, p.topics = 0, cl.Context().Done(), map[string]*topicSearch{}
-	if usesRetryBackoff() {
+	if atLeast1225() { // its quick retries follow RetryBackoffFn
 		p.backoff, _ = cl.OptValue(kgo.RetryBackoffFn).(func(int) time.Duration)
 	}
 	limit, _ := cl.OptValue(kgo.RecordRetries).(int64)
