@@ -71,6 +71,24 @@ func TestClientPropertiesOnlyShortenTimers(t *testing.T) {
 	require.Subset(t, c.Librdkafka(app), timers)
 }
 
+func TestClientPropertiesKeepAHeartbeatIntervalThatLetsTheSessionExpire(t *testing.T) {
+	t.Parallel()
+	c := fk.Start(t).ClientConfig("a")
+	for _, tc := range []struct{ interval, session, want string }{
+		{"45000", "", "45000"},
+		{"10000", "10000", "10000"},
+		{"44000", "", "100"},
+		{"3000", "1000", "100"}, // the test has shortened only the session
+	} {
+		app := map[string]string{"group.id": "billing", "heartbeat.interval.ms": tc.interval}
+		if tc.session != "" {
+			app["session.timeout.ms"] = tc.session
+		}
+		require.Equal(t, tc.want, c.Librdkafka(app)["heartbeat.interval.ms"], app)
+		require.Equal(t, tc.want, c.Java(app)["heartbeat.interval.ms"], app)
+	}
+}
+
 func TestClientPropertiesCommitEvery100Milliseconds(t *testing.T) {
 	t.Parallel()
 	c, app := fk.Start(t).ClientConfig("a"), map[string]string{"group.id": "billing"}

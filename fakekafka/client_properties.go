@@ -81,6 +81,9 @@ const (
 	// groupTimerMillis is the interval of heartbeats and automatic commits. These clients send such a
 	// request even if the previous one has no response yet, so at a shorter interval they pile up.
 	groupTimerMillis = 100
+	// minSessionMillis is Kafka's default minimum. A shorter session is a test's setting, which relies
+	// on short heartbeats.
+	minSessionMillis = 6000
 )
 
 type properties map[string]string
@@ -112,9 +115,17 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 
 func (p properties) setGroupTimers() {
 	p.shorten(autoCommitInterval, groupTimerMillis)
-	if !p.usesKIP848() && !p.usesShareGroup() {
+	if !p.usesKIP848() && !p.usesShareGroup() && !p.letsSessionExpire() {
 		p.shorten("heartbeat.interval.ms", groupTimerMillis)
 	}
+}
+
+// letsSessionExpire reports whether the application's heartbeats are too rare for its session timeout.
+// A shorter interval would hide that mistake.
+func (p properties) letsSessionExpire() bool {
+	interval, _ := strconv.Atoi(strings.TrimSpace(p["heartbeat.interval.ms"]))
+	session, _ := strconv.Atoi(strings.TrimSpace(cmp.Or(p["session.timeout.ms"], "45000")))
+	return interval >= max(session, minSessionMillis)
 }
 
 func (p properties) usesKIP848() bool {

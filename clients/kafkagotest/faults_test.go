@@ -93,3 +93,18 @@ func TestImportKeepsZstdCodec(t *testing.T) {
 		t.Errorf("the zstd codec is a %T", codecAtStart)
 	}
 }
+
+func TestKeepsAHeartbeatIntervalThatLetsTheSessionExpire(t *testing.T) {
+	t.Parallel()
+	const tick = 10 * time.Millisecond
+	for _, c := range []struct{ interval, session, want time.Duration }{
+		{30 * time.Second, 0, 30 * time.Second},
+		{10 * time.Second, 10 * time.Second, 10 * time.Second},
+		{29 * time.Second, 0, tick},
+		{0, time.Second, tick}, // the test has shortened only the session
+	} {
+		config := kafka.ReaderConfig{GroupID: "billing", HeartbeatInterval: c.interval, SessionTimeout: c.session}
+		kafkagotest.ConfigureReader(adaptertest.Fixed{ShortTimers: true}, "worker", &config)
+		requireEqual(t, config.HeartbeatInterval, c.want)
+	}
+}

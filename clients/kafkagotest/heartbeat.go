@@ -12,6 +12,10 @@ import (
 	"github.com/segmentio/kafka-go"
 )
 
+// minSessionTimeout is Kafka's default minimum. A shorter session is a test's setting, which relies
+// on short heartbeats.
+const minSessionTimeout = 6 * time.Second
+
 // shortenHeartbeats lets a member learn of a rebalance at once, but of a fault no sooner than with
 // its own interval. config has a dialer of its own.
 //
@@ -24,6 +28,10 @@ func shortenHeartbeats(config *kafka.ReaderConfig, interval time.Duration) {
 		if own == earlier.interval {
 			own += earlier.saved
 		}
+	}
+	if own >= max(cmp.Or(config.SessionTimeout, 30*time.Second), minSessionTimeout) {
+		config.HeartbeatInterval = own // the session expires, as in production
+		return
 	}
 	shorten(&config.HeartbeatInterval, interval)
 	if own <= interval || config.GroupID == "" {
