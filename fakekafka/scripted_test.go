@@ -157,6 +157,48 @@ func TestStaticMemberComesBackToItsPartitions(t *testing.T) {
 	})
 }
 
+// The coordinator tells the new leader to skip the assignment, but lists the members (KIP-814).
+func TestReplacedStaticLeaderWatchesTheGroupsTopics(t *testing.T) {
+	t.Parallel()
+	for _, topic := range []string{"own", "other", "missing"} {
+		fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+			g, static := k.Group("billing"), fakekafka.Member{ClientID: "leader", InstanceID: "one", Topics: []string{"own"}}
+			first := k.Join("billing", static)
+			g.AwaitStable(t, 1)
+			k.Join("billing", fakekafka.Member{ClientID: "follower", Topics: []string{"other", "missing"}})
+			g.AwaitStable(t, 2)
+			epoch := g.State().Epoch
+			first.FallSilent()
+			k.Join("billing", static)
+			g.AwaitStable(t, 2)
+			require.Equal(t, epoch, g.State().Epoch, "no rebalance")
+
+			if topic == "missing" {
+				k.Topic(topic).Create(2)
+			} else {
+				k.Topic(topic).AddPartitions(1)
+			}
+			owner := "follower"
+			if topic == "own" {
+				owner = "leader"
+			}
+			g.AwaitOwner(t, topic, 1, owner)
+		}, fakekafka.Topic("own", 1), fakekafka.Topic("other", 1))
+	}
+}
+
+func TestLeaderNoticesPartitionsThatWereAddedDuringItsSync(t *testing.T) {
+	t.Parallel()
+	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		sync := k.On(fakekafka.SyncGroup).Hold()
+		k.Join("billing", fakekafka.Member{ClientID: "leader", Topics: []string{"orders"}})
+		sync.Await(t)
+		k.Topic("orders").AddPartitions(1)
+		sync.Release()
+		k.Group("billing").AwaitOwner(t, "orders", 1, "leader")
+	}, fakekafka.Topic("orders", 1))
+}
+
 func TestEvictedMemberRejoins(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))

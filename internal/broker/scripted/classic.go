@@ -118,14 +118,19 @@ func (s *Member) sync() kmsg.Request {
 	req := kmsg.NewPtrSyncGroupRequest()
 	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 5, s.group, s.id, s.epoch, protocol.Optional(s.spec.Instance)
 	req.ProtocolType, req.Protocol = kmsg.StringPtr("consumer"), &s.protocol
-	if s.leader != nil && !s.leader.SkipAssignment {
-		req.GroupAssignment = s.assign()
+	if s.leader != nil {
+		// A leader that replaces a static one skips the assignment, but takes over the watch (KIP-814).
+		g := s.ledGroup()
+		s.watchTopics(g)
+		if !s.leader.SkipAssignment {
+			req.GroupAssignment = s.assign(g)
+		}
 	}
 	return req
 }
 
-// assign computes the group's assignment, as its leader.
-func (s *Member) assign() []kmsg.SyncGroupRequestGroupAssignment {
+// ledGroup returns the members and topics of the group that s leads.
+func (s *Member) ledGroup() assignors.Group {
 	g := assignors.Group{LedGeneration: s.epoch - 1}
 	var names []string
 	for _, m := range s.leader.Members {
@@ -137,13 +142,24 @@ func (s *Member) assign() []kmsg.SyncGroupRequestGroupAssignment {
 		g.Members = append(g.Members, assignors.Member{ID: m.MemberID, InstanceID: m.InstanceID, Subscription: sub})
 	}
 	g.Topics = s.topicsOf(names)
+	return g
+}
+
+// watchTopics records the partition counts of the members' topics, for checkTopics.
+func (s *Member) watchTopics(g assignors.Group) {
 	s.counts = map[string]int{}
-	for _, name := range names {
-		s.counts[name] = int(g.Topics[name].Partitions)
+	for _, m := range g.Members {
+		for _, name := range m.Subscription.Topics {
+			s.counts[name] = int(g.Topics[name].Partitions)
+		}
 	}
 	if s.phase != phaseLeft {
 		s.driver.setTopics(s, sorted.Keys(s.counts))
 	}
+}
+
+// assign computes the group's assignment, as its leader.
+func (s *Member) assign(g assignors.Group) []kmsg.SyncGroupRequestGroupAssignment {
 	a := assignorNamed(s.protocol)
 	if a == nil {
 		s.driver.Runner.ReportUser("a scripted leader can't assign by "+s.protocol, nil)
@@ -185,6 +201,7 @@ func (s *Member) onSync(resp *kmsg.SyncGroupResponse) {
 		if s.protocol == cooperative && loses(had, s.owned) {
 			s.rejoins = true // it has revoked partitions, which the next generation assigns to others
 		}
+		s.checkTopics() // they may have changed since the request
 	case wire.RebalanceInProgress:
 		s.phase = phaseStable
 		s.rejoin()

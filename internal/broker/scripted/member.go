@@ -63,7 +63,7 @@ type Member struct {
 	protocol string
 	owned    map[string][]int32
 	pending  map[string][]int32 // KIP-848: the assignment that it ignores to keep its partitions, or nil
-	counts   map[string]int     // as the leader: the partition counts that it last assigned
+	counts   map[string]int     // as the leader: the partition counts at its last SyncGroup
 	err      error
 
 	silent       bool
