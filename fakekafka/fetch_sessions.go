@@ -115,8 +115,9 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 // from the client in a rebalance, or is now fetched by that client from another broker.
 //
 // It also passes for a client that no longer needs the broker: each partition of its session was deleted,
-// is no longer assigned to its member, or is fetched from another broker. A client that has closed or
-// has left its group since the eviction fails the wait.
+// is no longer assigned to its member, or is fetched from another broker. The client still needs a broker
+// that has become the leader of another of its partitions. A client that has closed or has left its group
+// since the eviction fails the wait.
 //
 // It fails at once if no session was evicted, as with clients that use none.
 //

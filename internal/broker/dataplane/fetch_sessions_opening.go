@@ -105,7 +105,7 @@ func (o *openSession) isEvictedByTest() bool {
 func (op *opening) snapshot(broker int32) sessionUse {
 	info := fetchsession.Info{ClientID: op.client, Partitions: make([]fetchsession.MemberInfo, len(op.partitions))}
 	for i, p := range op.partitions {
-		info.Partitions[i].Partition = fetchsession.Partition{Topic: p.topic, Partition: p.index}
+		info.Partitions[i].Partition = fetchsession.Partition{Topic: p.topic, Partition: p.index, CurrentLeaderEpoch: -1}
 	}
 	return sessionUse{FetchSession{broker, info}, op.holder, op.used, true, op.conn}
 }

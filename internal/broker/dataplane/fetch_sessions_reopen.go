@@ -30,6 +30,9 @@ type eviction struct {
 	// connection and its group show.
 	wanted []fetchsession.MemberInfo
 	reads  []read // one for each partition of the session
+
+	clientReads []read // those of all sessions of the client, shared between its evictions
+	gained      []read // see gainedReads; each check updates it
 }
 
 // Evict removes the sessions that match, and returns their number. They include those that a
@@ -39,6 +42,9 @@ func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	defer e.mu.Unlock()
 	inFlight, refused := h.openings()
 	open := h.sessionsAnd(inFlight, match)
+	latest := latestUses(open)
+	byClient := h.readsByClient(open, latest, match)
+	e.updateGained(h, open, refused)
 	e.dropReplaced(h, open, refused) // a client that is already reopening a session needs only one more
 	e.known = map[*openSession]bool{}
 	for _, s := range slices.Concat(inFlight, refused) {
@@ -50,7 +56,8 @@ func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 		if e.known[s.holder] {
 			continue
 		}
-		if v := (eviction{s, h.wantedPartitions(s), h.readsOf(s)}); h.evictNowOrOnOpen(s) {
+		v := eviction{sessionUse: s, wanted: h.wantedPartitions(s), reads: h.readsOf(s), clientReads: byClient[s.ClientID]}
+		if v.gained = h.gainedReads(v, open); h.evictNowOrOnOpen(s) {
 			e.pending = append(e.pending, v)
 			n++
 		}
@@ -58,7 +65,6 @@ func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	// A client does not replace a session that it no longer uses. If that is true of all sessions,
 	// the test has just dropped the connections or started a rebalance, and expects the clients to
 	// return.
-	latest := latestUses(open)
 	unused := func(v eviction) bool { return len(v.wanted) == 0 || latest.supersede(v) }
 	if slices.ContainsFunc(e.pending, func(v eviction) bool { return !unused(v) }) {
 		e.pending = slices.DeleteFunc(e.pending, unused)
@@ -82,6 +88,10 @@ func (e *Evictions) Unreplaced(h *Handler) (sessions []FetchSession) {
 	if now := (changes{h.sessionUses.Load(), h.Ledger.OwnerChanges(""), h.Meta.Load().Version}); now != e.checkedAt {
 		_, refused := h.openings()
 		open := h.sessionsInOrder()
+		e.updateGained(h, open, refused)
+		for i := range e.pending {
+			e.pending[i].gained = slices.DeleteFunc(e.pending[i].gained, h.isHandedOver)
+		}
 		e.dropReplaced(h, open, refused)
 		latest := latestUses(open)
 		e.pending, e.checkedAt = slices.DeleteFunc(e.pending, func(v eviction) bool { return !h.isNeeded(v, latest) }), now
@@ -98,6 +108,13 @@ func (e *Evictions) IsReopening(h *Handler) bool {
 	defer e.mu.Unlock()
 	inFlight, _ := h.openings()
 	return slices.ContainsFunc(inFlight, func(s sessionUse) bool { return !e.known[s.holder] && e.replacedBy(h, s) >= 0 })
+}
+
+func (e *Evictions) updateGained(h *Handler, open, refused []sessionUse) {
+	sessions := slices.Concat(open, refused)
+	for i, v := range e.pending {
+		e.pending[i].gained = h.gainedReads(v, sessions)
+	}
 }
 
 // dropReplaced forgets the evictions that a new session replaces. A client that was refused one has
@@ -124,7 +141,8 @@ func (e *Evictions) dropReplaced(h *Handler, open, refused []sessionUse) {
 func (e *Evictions) replacedBy(h *Handler, s sessionUse) int {
 	best, bestScore := -1, 0
 	for i, v := range e.pending {
-		if v.ClientID != s.ClientID {
+		needsItsOwnBroker := len(v.gained) > 0 && v.Broker != s.Broker
+		if v.ClientID != s.ClientID || needsItsOwnBroker {
 			continue
 		}
 		n := commonPartitions(v.Partitions, s.Partitions)

@@ -86,7 +86,8 @@ func latestUses(sessions []sessionUse) lastUses {
 // session from other brokers, as it does after a leader change or a redirect to its rack. If a
 // request was waiting in the session, those reads are another consumer's with the same client ID.
 func (l lastUses) supersede(v eviction) bool {
-	return !v.waiting && len(v.wanted) > 0 && !slices.ContainsFunc(v.wanted, func(m fetchsession.MemberInfo) bool {
+	mayHaveMoved := !v.waiting && len(v.wanted) > 0 && len(v.gained) == 0
+	return mayHaveMoved && !slices.ContainsFunc(v.wanted, func(m fetchsession.MemberInfo) bool {
 		return !l.isReadElsewhere(v, m)
 	})
 }
@@ -101,9 +102,19 @@ func (l lastUses) isReadElsewhere(v eviction, m fetchsession.MemberInfo) bool {
 // read is the reason why a session had a partition.
 type read struct {
 	fetchsession.MemberInfo
+	broker     int32
 	partition  *metadata.Partition // nil if it was deleted
 	fromLeader bool
 	members    []ledger.Member // those for which the connection has fetched it
+}
+
+func (r read) isDeleted(meta *metadata.Snapshot) bool {
+	return r.partition == nil || meta.Partition(r.Topic, r.Partition.Partition) != r.partition
+}
+
+// isHandedOver reports whether the members of a read have lost its partition in a rebalance. It runs on the loop.
+func (h *Handler) isHandedOver(r read) bool {
+	return h.Ledger.HaveHandedOver(r.members, ledger.TopicPartition{Topic: r.Topic, Partition: r.Partition.Partition})
 }
 
 func (h *Handler) readsOf(s sessionUse) []read {
@@ -111,7 +122,7 @@ func (h *Handler) readsOf(s sessionUse) []read {
 	for i, m := range s.Partitions {
 		reads[i].MemberInfo = m
 		if p := meta.Partition(m.Topic, m.Partition.Partition); p != nil {
-			reads[i] = read{m, p, p.State.Load().Leader == s.Broker, p.Deliveries.FetchedFor(s.conn.Done)}
+			reads[i] = read{m, s.Broker, p, p.State.Load().Leader == s.Broker, p.Deliveries.FetchedFor(s.conn.Done)}
 		}
 	}
 	return reads
@@ -122,14 +133,13 @@ func (h *Handler) readsOf(s sessionUse) []read {
 // crashed it. It runs on the loop.
 func (h *Handler) isNeeded(v eviction, latest lastUses) bool {
 	meta := h.Meta.Load()
-	return slices.ContainsFunc(v.reads, func(r read) bool {
-		tp := ledger.TopicPartition{Topic: r.Topic, Partition: r.Partition.Partition}
-		if r.partition == nil || meta.Partition(tp.Topic, tp.Partition) != r.partition {
+	return len(v.gained) > 0 || slices.ContainsFunc(v.reads, func(r read) bool {
+		if r.isDeleted(meta) {
 			return false
 		}
 		// Without a new leader, the reads beside a waiting request are another consumer's with the same ID.
 		mayHaveMoved := !v.waiting || (r.fromLeader && r.partition.State.Load().Leader != v.Broker)
 		hasMoved := mayHaveMoved && latest.isReadElsewhere(v, r.MemberInfo)
-		return !hasMoved && !h.Ledger.HaveHandedOver(r.members, tp)
+		return !hasMoved && !h.isHandedOver(r)
 	})
 }
