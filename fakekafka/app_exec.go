@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -19,6 +20,8 @@ import (
 // separated by commas, and SCHEMA_REGISTRY_URL if the cluster has a schema registry. A nonzero
 // exit status is an error, unless the signal to stop has caused it. The error includes the end of the
 // output, unless the test sets Stdout and Stderr. [Build] provides the command of a Go program.
+//
+// The child does not inherit the variables of an outer "fakekafka run", such as FAKEKAFKA_HTTP_URL.
 //
 // A report of Go's race detector fails the test, even after a crash or with [RestartOnError]. If the test
 // sets Stderr, a race is detected only for a command from Build.
@@ -61,19 +64,17 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	}, invalid)
 }
 
+// startEnv lets Exec tell the variables of the shell from those of a test's Setenv.
+var startEnv = os.Environ()
+
 // addVariables adds to the environment of a command. The variables that the test has given to a Program
 // take precedence, and those that it has only inherited do not.
 func addVariables(cmd *exec.Cmd, variables []string) {
 	var given []string
-	if builds.has(cmd) {
-		given = slices.Clone(cmd.Env)
-		for _, inherited := range os.Environ() {
-			if i := slices.Index(given, inherited); i >= 0 { // only the first, because Env may repeat it
-				given = slices.Delete(given, i, i+1)
-			}
-		}
+	if inherited := os.Environ(); builds.has(cmd) {
+		given = slices.DeleteFunc(slices.Clone(cmd.Env), func(v string) bool { return slices.Contains(inherited, v) })
 	}
-	cmd.Env = cmd.Environ()
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return core.DescribesBroker(v) && slices.Contains(startEnv, v) })
 	for _, v := range variables {
 		prefix := v[:strings.Index(v, "=")+1]
 		if !slices.ContainsFunc(given, func(own string) bool { return strings.HasPrefix(own, prefix) }) {

@@ -61,7 +61,8 @@ func Build(tb testing.TB, dir string) *Program {
 }
 
 // Env returns a copy of the program whose commands have more variables. Each has the form "KEY=value".
-// They take precedence over those of [Cluster.Exec], even if the value is empty.
+// They take precedence over those of [Cluster.Exec], even if the value is empty. A value that equals the
+// test's own counts as inherited, so that os.Environ() cannot lead the program to another broker.
 func (p *Program) Env(variables ...string) *Program {
 	added := *p
 	added.env = slices.Concat(p.env, variables)

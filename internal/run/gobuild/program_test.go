@@ -155,9 +155,10 @@ func TestOnlyEnvOverridesTheAddress(t *testing.T) {
 	requireWins := func(value string) {
 		assert.Equal(t, "worker: ["+value+"]\n", logOf(t, echo.Env(variable+"="+value).Command("[$"+variable+"]")))
 	}
-	for _, value := range []string{"chosen", "inherited", ""} {
+	for _, value := range []string{"chosen", ""} {
 		requireWins(value)
 	}
+	assert.Contains(t, logOf(t, echo.Env(os.Environ()...).Command("$"+variable)), "worker: 127.0.0.1:")
 	require.NoError(t, os.Unsetenv(variable))
 	requireWins("")
 	assert.Contains(t, logOf(t, echo.Env(variable+"_OLD=").Command("$"+variable)), "worker: 127.0.0.1:")

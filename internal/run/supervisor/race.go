@@ -29,17 +29,14 @@ const (
 
 // ExitAtRace makes a program that has the race detector report its first race and exit.
 func ExitAtRace(cmd *exec.Cmd) {
-	if cmd.Env == nil { // Environ would otherwise drop a variable that repeats an inherited one
-		cmd.Env = cmd.Environ()
-	}
-	own := ""
-	for _, v := range cmd.Env {
+	env, own := cmd.Environ(), ""
+	for _, v := range env {
 		if value, ok := strings.CutPrefix(v, raceVariable); ok {
 			own = " " + value
 		}
 	}
 	// By default, the detector delays each exit by a second. Later options override earlier ones.
-	cmd.Env = append(cmd.Env, raceVariable+"atexit_sleep_ms=0"+own+raceOptions)
+	cmd.Env = append(env, raceVariable+"atexit_sleep_ms=0"+own+raceOptions)
 }
 
 // raceReport collects the first report in the lines of a child.

@@ -10,12 +10,14 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // The variables that "fakekafka run" sets.
 const (
-	urlVariable       = "FAKEKAFKA_HTTP_URL"
-	tokenVariable     = "FAKEKAFKA_HTTP_TOKEN"
+	urlVariable       = core.URLVariable
+	tokenVariable     = core.TokenVariable
 	bootstrapVariable = "KAFKA_BOOTSTRAP_SERVERS"
 )
 

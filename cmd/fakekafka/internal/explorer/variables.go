@@ -4,6 +4,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,7 +37,7 @@ func (r *run) variables(process core.Process, brokers []string, proxies []Proxy)
 		{"dir", "FAKEKAFKA_RUN_DIR", r.dir},
 	}
 	if r.tlsDir != "" {
-		vars = append(vars, variable{"tls-dir", "FAKEKAFKA_TLS_DIR", r.tlsDir})
+		vars = append(vars, variable{"tls-dir", core.TLSDirVariable, r.tlsDir})
 	}
 	if registry := core.Of(r.k).Registry(); registry != nil {
 		vars = append(vars, variable{"schema-registry", schemas.URLVariable, registry.URL(process)})
@@ -53,7 +54,7 @@ func (r *run) variables(process core.Process, brokers []string, proxies []Proxy)
 // environ returns the environment of a child.
 func (vars variables) environ() []string {
 	// A crash would discard the output in Python's buffer. The user's own value comes later and wins.
-	env := append([]string{"PYTHONUNBUFFERED=1"}, os.Environ()...)
+	env := append([]string{"PYTHONUNBUFFERED=1"}, slices.DeleteFunc(os.Environ(), core.DescribesBroker)...)
 	for _, v := range vars {
 		env = append(env, v.env+"="+v.value)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -23,11 +24,6 @@ const (
 	exitCannotRun = 126
 	exitNotFound  = 127
 	exitSignaled  = 128 // plus the signal's number
-)
-
-const (
-	urlVariable    = "FAKEKAFKA_HTTP_URL"
-	tlsDirVariable = "FAKEKAFKA_TLS_DIR"
 )
 
 // cannotRun returns the exit code and the error for a command that did not start. It hides secrets,
@@ -53,7 +49,7 @@ func (s *session) runCommand(command []string, signals chan os.Signal) (int, err
 	s.reportCompose()
 	cmd := program.Command(command)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, s.Stdout, s.Stderr
-	cmd.Env = append(inheritedEnv(), s.commandEnv()...)
+	cmd.Env = append(slices.DeleteFunc(os.Environ(), core.DescribesBroker), s.commandEnv()...)
 	if err := cmd.Start(); err != nil {
 		return cannotRun(err)
 	}
@@ -72,26 +68,17 @@ func (s *session) runCommand(command []string, signals chan os.Signal) (int, err
 	return code, nil
 }
 
-// inheritedEnv returns the environment without the variables that describe another broker, such as
-// that of an outer "fakekafka run". This broker may have no value to replace them with.
-func inheritedEnv() []string {
-	return slices.DeleteFunc(os.Environ(), func(entry string) bool {
-		name, _, _ := strings.Cut(strings.ToUpper(entry), "=") // Windows ignores the case
-		return name == urlVariable || name == server.TokenVariable || name == tlsDirVariable
-	})
-}
-
 func (s *session) commandEnv() []string {
 	first := s.servers[0]
 	env := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(first.Cluster().Addrs(), ",")}
 	if first.Web != nil {
-		env = append(env, urlVariable+"="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
+		env = append(env, core.URLVariable+"="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
 	}
 	if first.RegistryURL != nil {
 		env = append(env, schemas.URLVariable+"="+first.RegistryURL.String())
 	}
 	if first.TLSFiles.CA != "" {
-		env = append(env, tlsDirVariable+"="+filepath.Dir(first.TLSFiles.CA))
+		env = append(env, core.TLSDirVariable+"="+filepath.Dir(first.TLSFiles.CA))
 	}
 	for _, each := range s.servers {
 		if name := strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToUpper(each.Name)); name != "" {

@@ -6,13 +6,14 @@ import (
 	"log/slog"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/web"
 )
 
 // The defaults of the web page and the HTTP API.
 const (
 	DefaultPageAddr = "127.0.0.1:9780"
-	TokenVariable   = "FAKEKAFKA_HTTP_TOKEN"
+	TokenVariable   = core.TokenVariable
 )
 
 // Page configures the web page and the HTTP API.
