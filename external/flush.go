@@ -15,8 +15,7 @@ import (
 
 const (
 	// flushLimit bounds a flush, in case a server does not read or a leaked goroutine keeps writing.
-	// On a busy machine, the megabytes that a socket can hold take over a second. The default limit of
-	// Stop is higher.
+	// On a busy machine, the megabytes that a socket can hold take over a second.
 	flushLimit = 5 * time.Second
 	// After a read of bulkSize, more bytes may be in the client's socket. They arrive within bulkGap,
 	// which covers TCP's timers for a delayed acknowledgement and for a closed window.
@@ -47,7 +46,7 @@ func (x *proxy) flush() {
 		x.unflushed.Wait()
 		close(done)
 	}()
-	concurrent.ClosedWithin(done, flushLimit)
+	concurrent.ClosedWithin(done, min(flushLimit, core.ReactionLimit(x.p)))
 }
 
 // beginFlush interrupts the wait for a request, and stops the delivery of responses.

@@ -31,7 +31,7 @@ const (
 // Proxy starts a TCP proxy to addr, a HOST:PORT, and returns its own loopback address. When the
 // incarnation crashes or exits, the proxy cuts all connections on both sides and forwards nothing more.
 // At an exit, it first delivers what the process has written, except for a request that a search
-// holds. It waits up to 5 s for the server to accept those bytes.
+// holds. It waits for the server to accept those bytes, for at most 5 s and half of WaitLimit.
 //
 // A step lasts from a request until the first bytes of the server's response. A step that fails
 // resets the connection, so it loses either the request or the response. Requests that the client

@@ -124,7 +124,7 @@ func fill(t *testing.T, conn net.Conn) (written int) {
 func TestProxyLetsAProcessExitAlthoughItsServerDoesNotRead(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	h := start(t)
+	h := start(t, fakekafka.WaitLimit(5*time.Second))
 	client, _ := connect(t, h)
 	fill(t, client)
 	require.NoError(t, h.app.Stop())

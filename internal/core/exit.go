@@ -1,6 +1,9 @@
 package core
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
 
 // exitHooks holds the functions of [BeforeExit].
 type exitHooks struct {
@@ -29,4 +32,10 @@ func RunExitHooks(p processHolder) {
 		wg.Go(fn)
 	}
 	wg.Wait()
+}
+
+// ReactionLimit returns [Options.ReactionLimit] for the cluster of a process. A function of [BeforeExit]
+// that takes no longer leaves a stop time to succeed.
+func ReactionLimit(p processHolder) time.Duration {
+	return p.coreProcess().cluster.Options.ReactionLimit()
 }
