@@ -8,8 +8,8 @@ import (
 )
 
 // reserveBytes is the space that is set aside for the catalog. Deleting a topic or a segment takes
-// a catalog write, which must succeed on a full disk.
-const reserveBytes = 256 << 10
+// a catalog write, which must succeed on a full disk. This suffices to delete about 3,000 files at once.
+const reserveBytes = 512 << 10
 
 // Err returns the error of the last failed write, or nil once Recover has succeeded. While it is
 // not nil, logs reject clients' batches and transaction markers.

@@ -51,7 +51,7 @@ func (d *Dir) collectGarbage() {
 }
 
 // deleteSegment deletes a disposable file. After a failure it stays disposable, so that the next
-// start tries again. The caller holds d.mu.
+// start tries once more. The caller holds d.mu.
 func (d *Dir) deleteSegment(name string) {
 	if err := os.Remove(d.Path(name)); err == nil || IsMissing(err) {
 		d.unmarkDisposable(name)
