@@ -105,7 +105,7 @@ func busyOrUnread(c *progress.Checker) []string {
 //     and no client has fetched.
 //   - The broker does not keep rejecting the login, join or access of a client that may be the reader of
 //     input. The errors of fault rules and of lockstep do not count. A client that has stopped trying
-//     can delay the wait by 60% of [WaitLimit].
+//     can delay the wait by 6 s.
 //   - No consumer asks for a misspelling of a topic with input, as [Group.AwaitLag] defines it.
 //
 // If the application commits only after it has written, call RequireNoMore afterwards to assert that

@@ -145,7 +145,7 @@ func TestAwaitIdleFailsOnlyWhileAReaderOfInputIsRejected(t *testing.T) {
 				began := time.Now()
 				k.AwaitIdle(t)
 				require.Equal(t, c.passesAfter, time.Since(began).Round(time.Second))
-			}, fk.Topic("orders", 1), fk.Topic("refunds", 1), fk.WaitLimit(10*time.Second))
+			}, fk.Topic("orders", 1), fk.Topic("refunds", 1), fk.WaitLimit(time.Minute))
 		})
 	}
 }

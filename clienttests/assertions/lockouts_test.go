@@ -119,3 +119,31 @@ func TestAwaitIdlePassesOnceARejectedLoginSucceeds(t *testing.T) {
 		f.g.RequireCommitted(t, "in", 0, 1)
 	}, append([]fk.Option{fk.Topic("fixtures", 1)}, lockoutUsers...)...)
 }
+
+func TestAwaitIdleFailsForARejectedConsumerWithAShortLimit(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.fill(1)
+		go work(t.Context(), f.defaultClient(f.k.Bootstrap(), loginAs("reader", "wrong"), kgo.ConsumerGroup("g")))
+		time.Sleep(time.Minute) // its backoff grows to 5 s
+		f.requireNeverIdle("close the client first and allow 6s")
+	}, append([]fk.Option{fk.WaitLimit(2 * time.Second)}, lockoutUsers...)...)
+}
+
+func TestAwaitIdlePassesForAProducerThatWasDeniedOnce(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.fill(1)
+		denial := make(chan error)
+		f.k.Go("w", func(ctx context.Context, p *fk.Process) error {
+			cl, err := kgo.NewClient(kgo.SeedBrokers(p.Bootstrap()), kgo.Dialer(p.DialContext), loginAs("no-topic", "pw"))
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			denial <- cl.ProduceSync(ctx, &kgo.Record{Topic: "in"}).FirstErr()
+			<-ctx.Done()
+			return nil
+		})
+		require.ErrorContains(t, <-denial, "TOPIC_AUTHORIZATION_FAILED")
+		f.k.AwaitIdle(t)
+	}, lockoutUsers...)
+}

@@ -43,6 +43,9 @@ type Lockout struct {
 // IsOfConnection reports whether the broker has rejected the connection before it served a request.
 func (l Lockout) IsOfConnection() bool { return l.Code == wire.None }
 
+// HidesClose reports whether the client disconnects between its attempts, so that its close has no effect.
+func (l Lockout) HidesClose() bool { return l.reconnects }
+
 // IsGone reports whether the client has closed, or its process has ended or is stopping.
 func (l Lockout) IsGone() bool {
 	if o := l.conn.Owner; o != nil && (o.CutOff.Load() || o.IsStopping() || o.IsReplacedSince(l.restarts)) {
@@ -51,11 +54,11 @@ func (l Lockout) IsGone() bool {
 	return !l.conn.IsOpen() && !l.conn.WasCutOff() && !l.reconnects && !l.StallsProcess()
 }
 
-// StallsProcess reports whether a request of a process was rejected, and that process is connected but
-// has neither fetched nor produced.
+// StallsProcess reports whether a consumer's request of a process was rejected, and that process is connected
+// but has neither fetched nor produced. A Metadata request does not count, because a producer sends it too.
 func (l Lockout) StallsProcess() bool {
-	o := l.conn.Owner
-	return o != nil && !l.IsOfConnection() && !o.Working.Load() && l.conn.server.set.Journal.Clients.IsConnected(l.Client)
+	o, isOfConsumer := l.conn.Owner, !l.IsOfConnection() && l.Key != wire.Metadata
+	return o != nil && isOfConsumer && !o.Working.Load() && l.conn.server.set.Journal.Clients.IsConnected(l.Client)
 }
 
 // isRepeatOf reports whether both have the same client, and the same group or topic.

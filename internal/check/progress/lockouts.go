@@ -3,6 +3,7 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/collections/sorted"
@@ -33,10 +34,12 @@ func (c *Checker) lockedOutClients() (all []string) {
 	return textfmt.Few(slices.Compact(all), "clients")
 }
 
+// retryLimit is how long a rejected client may wait before it tries again. franz-go and kafka-go wait 5 s.
+const retryLimit = 6 * time.Second
+
 // stillApplies reports whether a client may be rejected again, or has made its process wait for nothing.
-// Its time to retry exceeds the time to react, whose default equals the backoff of franz-go and kafka-go.
 func (c *Checker) stillApplies(l transport.Lockout) bool {
-	return l.StallsProcess() || c.mayStillReact(l.At.Add(c.reactionLimit/5))
+	return l.StallsProcess() || c.isBefore(l.At.Add(retryLimit))
 }
 
 func (c *Checker) lockoutText(l transport.Lockout, topics []string) string {
@@ -55,6 +58,10 @@ func (c *Checker) lockoutText(l transport.Lockout, topics []string) string {
 	if l.Group != "" {
 		problem += " for group " + display.Name(l.Group)
 	}
-	return fmt.Sprintf("the broker rejects %s, and no client has fetched the test's records in %s; if that is intended, %s first, or %s instead",
-		problem, nameList(topics), remedy, pick("wait with AwaitLag", "wait for a group's lag"))
+	remedy += " first"
+	if l.Client.Process == "" && l.HidesClose() {
+		remedy += fmt.Sprintf(" and allow %s for its last attempt to expire", retryLimit)
+	}
+	return fmt.Sprintf("the broker rejects %s, and no client has fetched the test's records in %s; if that is intended, %s, or %s instead",
+		problem, nameList(topics), remedy, pick("wait with AwaitLag for a group that does read", "wait for the lag of a group that does read"))
 }

@@ -62,8 +62,10 @@ func (c *Checker) inScope(name string) bool { return strings.HasPrefix(name, c.s
 
 // mayStillReact reports whether clients are still within their time to react to something. It has
 // the wait evaluated again when that time is over.
-func (c *Checker) mayStillReact(to time.Time) bool {
-	end := to.Add(c.reactionLimit)
+func (c *Checker) mayStillReact(to time.Time) bool { return c.isBefore(to.Add(c.reactionLimit)) }
+
+// isBefore reports whether a time is in the future, and then has the wait evaluated again at that time.
+func (c *Checker) isBefore(end time.Time) bool {
 	if !time.Now().Before(end) {
 		return false
 	}
