@@ -177,12 +177,20 @@ func TestFaultCheckCoversMisspelledGroups(t *testing.T) {
 	k := fakekafka.Start(t)
 	h, err := web.NewHandler(k)
 	require.NoError(t, err)
+	// An earlier test has had no group.
+	require.Equal(t, http.StatusOK, get(h, "/api/v1/groups/audit/wait/stable?members=0", "[::1]:1", "").Code)
+	require.Equal(t, http.StatusOK, get(h, "/api/v1/check/faults", "[::1]:1", "").Code)
+
 	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
 	require.Equal(t, http.StatusOK, post(h, "faults", `{"group":"biling","step":"Commit","action":"hold"}`).Code)
 	require.Equal(t, http.StatusOK, get(h, "/api/v1/groups/biling/wait/stable?members=0", "[::1]:1", "").Code)
 	check := get(h, "/api/v1/check/faults", "[::1]:1", "")
 	require.Equal(t, http.StatusConflict, check.Code)
 	require.Equal(t, 2, strings.Count(check.Body.String(), "names a group that has never existed"))
+
+	// A later test has the same mistake.
+	require.Equal(t, http.StatusOK, get(h, "/api/v1/groups/biling/wait/stable?members=0", "[::1]:1", "").Code)
+	require.Equal(t, 3, strings.Count(get(h, "/api/v1/check/faults", "[::1]:1", "").Body.String(), "names a group that has never existed"))
 
 	k.Join("biling", fakekafka.Member{Topics: []string{"orders"}})
 	require.Equal(t, http.StatusOK, get(h, "/api/v1/check/faults", "[::1]:1", "").Code)

@@ -65,7 +65,7 @@ export async function start(...flags) {
       if (unused.includes(line)) unused.splice(unused.indexOf(line), 1);
     }
     reported.push(...unused);
-    if (unused.length > 0) problems.push(...unused, 'A fault that need not act takes "optional": true.');
+    problems.push(...unused);
     if (problems.length > 0) throw new Error(problems.join("\n"));
   }
 

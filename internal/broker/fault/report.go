@@ -37,7 +37,7 @@ func (in *Injector) UnmatchedIn(scope *Scope) []string {
 // describeUnused describes a rule that never acted, with the likely reason and its source location.
 // The caller holds r.mu.
 func (in *Injector) describeUnused(r *Rule) string {
-	text := in.whyIdle(r)
+	text := in.whyIdle(r) + in.Audience.Pick("", `; a fault that need not act takes "optional": true`)
 	if r.At != "" {
 		text += "; the rule is at " + r.At
 	}

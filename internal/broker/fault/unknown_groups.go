@@ -37,7 +37,9 @@ func (in *Injector) NoteGroupCall(call GroupCall) {
 	calls := &in.groupCalls
 	calls.mu.Lock()
 	defer calls.mu.Unlock()
-	if slices.ContainsFunc(calls.list, func(old GroupCall) bool { return old.Scope == call.Scope && old.Name == call.Name }) {
+	// A call that has been reported belongs to an earlier test of the HTTP API.
+	isRepeat := func(old GroupCall) bool { return old.Scope == call.Scope && old.Name == call.Name && old.failure == "" }
+	if slices.ContainsFunc(calls.list, isRepeat) {
 		return
 	}
 	if len(calls.list) == maxGroupCalls {
@@ -65,6 +67,7 @@ func (in *Injector) unknownGroupsIn(scope string) (texts []string) {
 	}
 	groups = slices.DeleteFunc(groups, func(id string) bool { return !in.isGroupOf(scope, id) })
 	if len(groups) == 0 {
+		calls.forget(scope) // over HTTP, the groups of a later test are no evidence
 		return nil
 	}
 	shown, more := display.First(groups)
@@ -106,5 +109,10 @@ func (in *Injector) hasAskedFor(scope, group string) bool {
 func (in *Injector) forgetGroupCalls(scope string) {
 	in.groupCalls.mu.Lock()
 	defer in.groupCalls.mu.Unlock()
-	in.groupCalls.list = slices.DeleteFunc(in.groupCalls.list, func(c GroupCall) bool { return c.Scope == scope })
+	in.groupCalls.forget(scope)
+}
+
+// forget drops the calls of a scope. The caller holds mu.
+func (calls *groupCalls) forget(scope string) {
+	calls.list = slices.DeleteFunc(calls.list, func(c GroupCall) bool { return c.Scope == scope })
 }

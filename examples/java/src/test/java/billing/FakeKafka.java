@@ -141,9 +141,6 @@ final class FakeKafka {
     }
     reported.forEach(unused::remove);
     reported.addAll(unused);
-    if (!unused.isEmpty()) {
-      unused.add("A fault that need not act takes \"optional\": true.");
-    }
     return unused;
   }
 
