@@ -118,6 +118,19 @@ func TestCrashWithoutAConnectionIsJudgedAtTheEndOfTheTest(t *testing.T) {
 	}
 }
 
+func TestCrashPassesIfAnEarlierProcessWithItsNameHasConnected(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		first := startService(k)
+		dialBroker(t, k, "worker", first.Process().Bootstrap()).Do(metadataRequest())
+		first.Stop()
+		second := startService(k)
+		dialRaw(t, k, "auditor").Do(fetchFrom(0, 0, -1, "orders", 0))
+		second.Crash()
+		require.Empty(t, unconnectedProcesses(k))
+	}, fk.Topic("orders", 1))
+}
+
 func TestCrashThatLeavesAConsumerWithoutAGroupConnected(t *testing.T) {
 	t.Parallel()
 	shared := fk.Start(t)

@@ -97,7 +97,9 @@ func (p *Process) cutOff() {
 // reportBypasses reports, at the test's end, the crashed processes that have never used their addresses.
 func (k *Cluster) reportBypasses() {
 	k.tb.Helper()
-	for _, b := range k.embeddedNow().Processes.Bypasses() {
+	processes := k.embeddedNow().Processes
+	defer processes.ForgetNames(k.core.Prefix)
+	for _, b := range processes.Bypasses() {
 		switch {
 		case b.Scope != k.core.Prefix:
 		case b.FailsTest:

@@ -117,6 +117,7 @@ func TestAbsenceChecksWaitForATransactionAfterAReportedStop(t *testing.T) {
 		d.txn.r.Close()
 		d.reportStop()
 		d.out.RequireNoMore(t)
+		d.k.AwaitIdle(t)
 
 		d.k.Transaction("billing").Abort()
 		next := dialBroker(t, d.k, "worker", d.app.Process().Addrs()[0]).transaction("billing")

@@ -16,6 +16,9 @@ func (tc *Transactions) AbandonedProducers() (ids []int64) {
 	return ids
 }
 
+// IsAbandoned reports whether the instance that has used a transactional ID last has ended. It runs on the loop.
+func (tc *Transactions) IsAbandoned(id string) bool { return tc.producers[id].hasEnded() }
+
 // hasEnded reports whether the producer's instance has ended since its last request.
 func (p producer) hasEnded() bool {
 	return p.owner != nil && (concurrent.Load(&p.owner.End) != nil || p.stops < p.owner.Stops.Load())

@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -24,8 +25,8 @@ type Bypass struct {
 	Group                    string // "" for a consumer without a group
 	FailsTest                bool   // if it remains until the test's end
 
-	latest  *transport.Owner // the latest incarnation with the process's name
-	crashes int
+	name, fullName string // of the process
+	crashes        int
 }
 
 // newcomer is whether a connection has sent a JoinGroup without a member ID, and has yet to join.
@@ -91,13 +92,13 @@ func (l *Link) Crashed(failsTest bool) {
 	reg := l.reg
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	if l.suspect == nil || l.connectedBefore || l.HasConnected() {
+	if l.suspect == nil || reg.hasConnected(l.owner.FullName) {
 		return
 	}
 	b := reg.bypassOf(l.owner.FullName)
 	if b == nil {
 		b = new(*l.suspect)
-		b.latest = l.owner
+		b.name, b.fullName = l.owner.Name, l.owner.FullName
 		reg.bypasses = append(reg.bypasses, b)
 	}
 	b.FailsTest = b.FailsTest || failsTest
@@ -117,39 +118,52 @@ func (b *Bypass) describe(audience textfmt.Audience) string {
 	return fmt.Sprintf("the %s of process %q cut nothing off, because it never had a connection; "+
 		"client %q, which connected after its start and %s, probably belongs to it and uses %s; "+
 		"if that client is the test's own, wait until the process has connected, before or after the crash",
-		crashes, display.Bounded(b.latest.Name), b.ClientID, consumed, audience.Pick(
+		crashes, display.Bounded(b.name), b.ClientID, consumed, audience.Pick(
 			"k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS",
 			"the cluster's address: give it the instance's own bootstrap address"))
 }
 
-// followBypass lets a new incarnation refute the Bypass of its name. The name decides, because a test
-// may start a process again in place of a restart. The caller holds Registry.mu.
-func (l *Link) followBypass() {
-	if b := l.reg.bypassOf(l.owner.FullName); b != nil {
-		b.latest = l.owner
+// hasConnected reports whether any incarnation with a name has had a connection. The name decides, because
+// a test may start a process again in place of a restart. The caller holds Registry.mu.
+func (reg *Registry) hasConnected(fullName string) bool {
+	for owner, l := range reg.latest {
+		if owner.FullName == fullName {
+			l.noteConnection()
+		}
 	}
+	_, ok := reg.connected[fullName]
+	return ok
+}
+
+// noteConnection remembers the name of an application that has had a connection. The caller holds Registry.mu.
+func (l *Link) noteConnection() {
+	if l.connectedBefore || l.HasConnected() {
+		l.reg.connected[l.owner.FullName] = l.Scope
+	}
+}
+
+// ForgetNames frees what hasConnected knows of a scope that has ended.
+func (reg *Registry) ForgetNames(scope string) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	maps.DeleteFunc(reg.connected, func(_, of string) bool { return of == scope })
 }
 
 // bypassOf returns the Bypass of a process, or nil. The caller holds Registry.mu.
 func (reg *Registry) bypassOf(fullName string) *Bypass {
-	reg.dropRefutedBypasses()
 	for _, b := range reg.bypasses {
-		if b.latest.FullName == fullName {
+		if b.fullName == fullName {
 			return b
 		}
 	}
 	return nil
 }
 
-func (reg *Registry) dropRefutedBypasses() {
-	reg.bypasses = slices.DeleteFunc(reg.bypasses, func(b *Bypass) bool { return b.latest.Connected.Load() })
-}
-
 // Bypasses returns the bypasses that no incarnation has refuted, oldest first.
 func (reg *Registry) Bypasses() (all []Bypass) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	reg.dropRefutedBypasses()
+	reg.bypasses = slices.DeleteFunc(reg.bypasses, func(b *Bypass) bool { return reg.hasConnected(b.fullName) })
 	for _, b := range reg.bypasses {
 		all = append(all, *b)
 	}

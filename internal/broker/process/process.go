@@ -55,6 +55,7 @@ type Registry struct {
 	latest       map[*transport.Owner]*Link // of each running application; see also finishedUnconnected
 	quits        []*Link                    // see quits.go
 	bypasses     []*Bypass
+	connected    map[string]string // the scope by full name; see hasConnected
 }
 
 type memberKey struct{ group, id string }
@@ -68,7 +69,7 @@ type member struct {
 func NewRegistry(d Deps) *Registry {
 	reg := &Registry{
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
-		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{},
+		latest: map[*transport.Owner]*Link{}, unreleased: map[memberKey]*unreleased{}, connected: map[string]string{},
 	}
 	d.Groups.AttachProcesses(reg)
 	return reg

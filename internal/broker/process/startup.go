@@ -63,7 +63,6 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 		l.connectedBefore = previous.connectedBefore || previous.HasConnected()
 	}
 	reg.latest[l.owner] = l
-	l.followBypass()
 	l.limitAt = time.Now().Add(s.StartLimit)
 	l.limit = time.AfterFunc(s.StartLimit, func() {
 		reg.mu.Lock()
@@ -87,6 +86,7 @@ func (l *Link) MayHaveConnected() bool {
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
 	l.reg.mu.Lock()
+	l.noteConnection()
 	if !l.Running() && !l.finishedUnconnected() {
 		delete(l.reg.latest, l.owner)
 	}

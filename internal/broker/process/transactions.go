@@ -28,7 +28,7 @@ func (reg *Registry) ActiveTransactions() (all []Transaction) {
 	for id, from := range reg.transactions {
 		owner := from.owner
 		l := reg.latest[owner]
-		if l == nil || owner.CutOff.Load() {
+		if l == nil || owner.CutOff.Load() || reg.Txns.IsAbandoned(id) {
 			continue
 		}
 		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !isBlocked(owner) {
