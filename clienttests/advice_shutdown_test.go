@@ -29,6 +29,18 @@ func TestAdviceOnAClosedClientAtAStop(t *testing.T) {
 			}
 			return err
 		},
+		"do not pass the context of the stop": func(ctx context.Context, opts []kgo.Opt, follows bool) error {
+			if !follows {
+				opts = append(opts, kgo.WithContext(ctx))
+			}
+			cl, err := kgo.NewClient(opts...)
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			<-ctx.Done()
+			return cl.ProduceSync(context.Background(), &kgo.Record{Topic: "orders"}).FirstErr()
+		},
 		"close the client last": func(ctx context.Context, opts []kgo.Opt, follows bool) error {
 			cl, err := kgo.NewClient(opts...)
 			if err != nil {

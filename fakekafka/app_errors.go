@@ -76,14 +76,16 @@ func (a *App) adviceOnShutdown(text string) string {
 	accepted, succeed := "a cancellation", "return nil"
 	if a.isChild {
 		accepted, succeed = "the exit status 0 or the signal to stop", "exit with 0"
+		text = strings.TrimSpace(text)
+		text = text[strings.LastIndexByte(text, '\n')+1:] // earlier lines of its output may have other causes
 	}
 	rule := "the process failed during its shutdown, where only " + accepted + " is accepted"
 	namesCancellation := strings.Contains(text, context.Canceled.Error())
 	switch {
 	case closedClient.MatchString(text):
 		return rule + `; franz-go returns "client closed" for two causes` +
-			"\n    if the stop has canceled the context of kgo.WithContext, " + succeed + " for kgo.ErrClientClosed once that context has ended" +
-			"\n    if the service flushes or commits after Close, that work is lost: close the client last"
+			"\n    if the stop has canceled the context of kgo.WithContext, " + succeed + " for kgo.ErrClientClosed from a poll once that context has ended" +
+			"\n    a write or commit with this error is lost: close the client last, and do not pass the context of the stop to kgo.WithContext"
 	case namesCancellation && a.isChild:
 		return rule + "; if the program only reports the cancellation, exit with 0 instead"
 	case namesCancellation:

@@ -153,9 +153,10 @@ func TestFailedShutdownOfAChildNamesItsRemedy(t *testing.T) {
 	t.Parallel()
 	const rule = "only the exit status 0 or the signal to stop is accepted; "
 	for output, want := range map[string]string{
-		"poll: context canceled": rule + "if the program only reports the cancellation, exit with 0 instead",
-		"poll: client closed":    "kgo.WithContext, exit with 0 for kgo.ErrClientClosed",
-		"disk full":              rule + "if the test expects this error",
+		"poll: context canceled":              rule + "if the program only reports the cancellation, exit with 0 instead",
+		"poll: client closed":                 "kgo.WithContext, exit with 0 for kgo.ErrClientClosed",
+		"websocket: client closed\ndisk full": rule + "if the test expects this error",
+		"disk full":                           rule + "if the test expects this error",
 	} {
 		t.Run(output, func(t *testing.T) {
 			t.Parallel()
