@@ -24,9 +24,9 @@ func TestExploreHidesSecrets(t *testing.T) {
 		"-out", "out", "-faults", "crash-after", "-core", "-max-failures", "1", "-html", page, "-log-level", "debug",
 		"-tls", "-user", "alice:" + secret, "-user", "SCRAM-SHA-256=bob:" + secret, "-oauth-token", "carol:" + secret,
 		"-schema-registry", "0", "-schema-registry-user", "dan:" + secret, "-config", "delegation.token.secret.key=" + secret,
-		"-setup", "true postgres://app:" + secret + "@db", "-check", "PGPASSWORD=" + secret + " true",
+		"-setup", "true " + secret,
 	}
-	worker := []string{"--", "sh", "-c", `echo "$@"; exec "$0" worker "$@"`, os.Args[0], "-job", "-commit-first", "-password", secret}
+	worker := []string{"--", "sh", writeFile(t, "start.sh", `echo "$@"; exec "$@"`), os.Args[0], "worker", "-job", "-commit-first", "-password", secret}
 	search := exploreCommand(t, flags, worker)
 	stdout, stderr := ends(t, search, 1, "FAILURE: worker crashed", "-user 'alice:[hidden]'", "-commit-first -password [hidden]")
 	html, err := os.ReadFile(page)
@@ -68,4 +68,26 @@ func TestExploreHidesTheVariablesOfACommand(t *testing.T) {
 			require.NotContains(t, stdout+stderr+string(html), secret)
 		})
 	}
+}
+
+func TestExploreHidesWholeScriptsAndValues(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const secret = "s3cr3t"
+	page := filepath.Join(t.TempDir(), "report.html")
+	flags := []string{
+		"-out", "out", "-topic", "audit-trail", "-replay", "crash-after:worker/OffsetCommit/g#2", "-html", page, "-log-level", "debug",
+		"-setup", "true --token \\\n" + secret + " postgres://app:" + secret + "@db", "-check", "PGPASSWORD=" + secret + " true",
+	}
+	// The script has its own quotes, braces and line break.
+	script := "brokers={brokers}\n" + `printf '%s\n' "$OPTS" "$PEM" "$JWT" "writes to $AUDIT"; "$0" worker -brokers "${brokers}" -job -commit-first`
+	worker := []string{
+		"--", "env", "OPTS=servers={brokers},info=id:" + secret, "PEM=-----BEGIN-----\n" + secret + "-line\n-----END-----",
+		"JWT=" + strings.Repeat(secret, 100), "AUDIT=audit-trail", "sh", "-c", script, os.Args[0], "-u", "me:" + secret,
+	}
+	stdout, stderr := ends(t, exploreCommand(t, flags, worker), 1, "-setup '[hidden]' -check '[hidden]'", "sh -c '[hidden]'", "writes to audit-trail")
+	require.Equal(t, 1, strings.Count(stdout, "add its -replay flag to your own command"), stdout)
+	html, err := os.ReadFile(page)
+	require.NoError(t, err)
+	require.NotContains(t, stdout+stderr+string(html), secret)
 }

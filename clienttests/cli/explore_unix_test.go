@@ -26,13 +26,15 @@ func TestExplorePrintsACommandThatReplaysTheFailure(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	page := filepath.Join(t.TempDir(), "report.html")
-	// The start script has its own quotes, braces and line break, and does not use exec.
-	script := []string{"--", "sh", "-c", "brokers={brokers}\n" + `"$0" worker -brokers "${brokers}" -job -commit-first; echo 'ended'`, os.Args[0]}
+	// The start script does not use exec, and fails if a shell has expanded its first argument.
+	start := writeFile(t, "start.sh", `test "$1" = '*' && shift && "$@"; echo ended`)
+	script := []string{"--", "sh", start, "*", os.Args[0], "worker", "-brokers", "{brokers}", "-job", "-commit-first"}
 	search := exploreCommand(t, []string{"-out", "out", "-promise", "at-least-once", "-max-failures", "1", "-core", "-html", page}, script)
 	stdout, _ := ends(t, search, 1, "FAILURE: worker crashed")
 	require.NotContains(t, stdout, "go test")
 	require.NotContains(t, stdout, ".go:")
 	require.NotContains(t, stdout, "Scenario.")
+	require.NotContains(t, stdout, "[hidden]")
 	html, err := os.ReadFile(page)
 	require.NoError(t, err)
 	require.Contains(t, string(html), "<iframe")

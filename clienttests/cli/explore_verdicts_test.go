@@ -81,6 +81,8 @@ func TestExploreRejectsAnUnusedProxy(t *testing.T) {
 		"used":          {crashes, api, 0, "0 failures"},
 		"one of two":    {crashes + spare, api + " -park-url http://{proxy:api-2}/", 2, "-proxy api-2 in any run, so no fault reached that server; its arguments had"},
 		"replay":        {"-replay " + crashAfterProduce + spare, api, 0, "1 schedule passed"},
+		"cut short":     {crashes + " -max-runs 2" + spare, api, 3, "inconclusive: -max-runs"},
+		"nothing tried": {"-faults move-leader" + spare, api, 3, "nothing was tested"},
 		"other failure": {"-faults crash-after -max-failures 1", "-job -commit-first", 1, "records are missing"},
 	} {
 		t.Run(name, func(t *testing.T) {

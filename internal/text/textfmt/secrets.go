@@ -35,37 +35,28 @@ var variable = regexp.MustCompile(`^\$(?:[A-Z_][A-Z\d_]*|\{\w+\})$`)
 // HideSecrets replaces the secrets that it recognizes in a text, such as a message that repeats a
 // user's input. It leaves the settings that our own advice names. For a user's command, call
 // [Secrets.HideCommand], which hides more.
-func HideSecrets(text string) string { return new(hider).text(text) }
-
-// hider replaces secrets, and keeps the values that it has replaced.
-type hider struct{ values []string }
-
-func (h *hider) hide(value string) string {
-	h.values = append(h.values, value)
-	return Hidden
-}
-
-func (h *hider) text(text string) string {
+func HideSecrets(text string) string {
 	for _, rule := range secretRules {
-		text = h.matches(rule, variable, text)
+		text, _ = hideMatches(rule, text)
 	}
 	return text
 }
 
-// matches replaces the group of each match, unless public matches it. It continues directly after
-// the group, because the rest of a match can be the name of the next secret.
-func (h *hider) matches(rule, public *regexp.Regexp, text string) string {
+// hideMatches replaces the group of each match, and also returns those groups. It continues directly
+// after the group, because the rest of a match can be the name of the next secret.
+func hideMatches(rule *regexp.Regexp, text string) (_ string, secrets []string) {
 	var b strings.Builder
 	for m := rule.FindStringSubmatchIndex(text); m != nil; m = rule.FindStringSubmatchIndex(text) {
 		group := slices.DeleteFunc(m[2:], func(i int) bool { return i < 0 })
 		start, end := group[0], group[1]
 		isPrincipal := strings.HasPrefix(strings.TrimLeft(text[m[0]:], ` "=,`), "User:") // such as User:alice@EXAMPLE.COM
-		if isPrincipal || public.MatchString(text[start:end]) {
+		if isPrincipal || variable.MatchString(text[start:end]) {
 			b.WriteString(text[:end])
 		} else {
-			b.WriteString(text[:start] + h.hide(text[start:end]))
+			b.WriteString(text[:start] + Hidden)
+			secrets = append(secrets, text[start:end])
 		}
 		text = text[end:]
 	}
-	return b.String() + text
+	return b.String() + text, secrets
 }

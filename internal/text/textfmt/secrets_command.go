@@ -2,84 +2,64 @@ package textfmt
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
-// This file hides the secrets in a user's command. No list of names is complete, so it hides the value
-// of every variable, and of every flag or setting whose name has a suspicious word anywhere.
+// No list of secrets or of a shell's syntax is complete, so this file decides what a command may show.
 
 // Placeholders matches the names that "fakekafka explore" replaces in a command, without their braces.
 const Placeholders = `brokers|run|dir|tls-dir|schema-registry|instance|proxy:[\w:-]+`
 
 const (
-	suspiciousName = `(?i:[\w.-]*(?:pass|pw|secret|token|key|auth|cred|jaas)[\w.-]*)`
-	assignment     = `(?:[A-Z_][A-Z\d_]*|` + suspiciousName + `)=`
+	suspiciousName = `[^=]*(?i:pass|pw|secret|token|key|auth|cred|jaas)[^=]*`
+	placeholder    = `(?:\{(?:` + Placeholders + `)\}|\$FAKEKAFKA_[A-Z_]+)`
+	localAddress   = `(?:(?:jdbc:)?[a-z]+://)?(?:(?:localhost|127\.0\.0\.1):?|` + placeholder + `)`
 )
 
 var (
-	assignmentArgument = regexp.MustCompile(`(?s)^` + assignment + `(.+)`)
-	assignmentInScript = regexp.MustCompile(`\b` + assignment + assignedValue)
-	flagArgument       = regexp.MustCompile(`^-` + suspiciousName + `$`)
-	flagInScript       = regexp.MustCompile(`(?:^|\s)-` + suspiciousName + ` +(?:"([^"]+)"|'([^']+)'|([^\s"'-]\S*?)["';)]*(?:\s|$))`)
-
-	// publicValue matches one digit, the padding of Base64, a shell's expansion, or a value with a placeholder.
-	publicValue = regexp.MustCompile(`^(?:\d|=+)$|^\$(?:[({]|[A-Z_][A-Z\d_]*(?:$|[/:]))|\{(?:` + Placeholders + `)\}`)
-	// scriptFlag precedes the script of a shell.
-	scriptFlag = regexp.MustCompile(`^(?:-[a-z]{0,3}c|/[cC])$`)
+	plainValue     = regexp.MustCompile(`^(?:&&|\|\||(?:[A-Z]:[\\/])?(?:[\pL\pN_./\\*~+,-]|` + localAddress + `)*)$`)
+	harmlessValue  = regexp.MustCompile(`^(?:\d|` + placeholder + `|\{tls-dir\}[\w./\\-]+)$`)
+	classPath      = regexp.MustCompile(`^(?:-cp|-classpath|--class-path) [\w./\\*~:;-]+$`)
+	assignment     = regexp.MustCompile(`(?s)^([\w.-]+=)([^=].*)`) // the padding of Base64 is no value
+	privateName    = regexp.MustCompile(`^(?:[^a-z]+|` + suspiciousName + `)=$`)
+	suspiciousFlag = regexp.MustCompile(`^-` + suspiciousName + `=?$`)
 	// secretFlag matches a flag's name that stays, even if "password" is a password.
 	secretFlag = regexp.MustCompile(`(?i)^--?(?:\w[\w.-]*)?` + secretName + `(?:=|$)`)
 )
 
-// HideScript replaces what may be a secret in a shell script, or in an error that quotes a command.
-func (k Secrets) HideScript(script string) string { return k.Hide(new(hider).script(script)) }
-
-// HideCommand replaces what may be a secret in the arguments of any program.
-func (k Secrets) HideCommand(args []string) []string {
-	hidden := new(hider).command(args)
-	for i, arg := range hidden {
-		name := secretFlag.FindString(arg)
-		hidden[i] = name + k.Hide(arg[len(name):])
-	}
-	return hidden
-}
-
-// WithScript adds the values that HideScript replaces, because the script may print them.
-func (k Secrets) WithScript(script string) Secrets {
-	var h hider
-	h.script(script)
-	return k.with(h.values)
-}
-
-// WithCommand is like WithScript, for HideCommand.
-func (k Secrets) WithCommand(args []string) Secrets {
-	var h hider
-	h.command(args)
-	return k.with(h.values)
-}
-
-// with omits short values, because most are common words, such as the value of MODE=fast.
-func (k Secrets) with(values []string) Secrets {
-	long := slices.DeleteFunc(values, func(v string) bool { return len(v) < minUnmistakable })
-	return NewSecrets(slices.Concat(k, long)...)
-}
-
-func (h *hider) script(script string) string {
-	return h.matches(flagInScript, publicValue, h.matches(assignmentInScript, publicValue, h.text(script)))
-}
-
-func (h *hider) command(args []string) []string {
-	hidden, previous := make([]string, len(args)), ""
-	for i, arg := range args {
-		switch {
-		case scriptFlag.MatchString(previous):
-			hidden[i] = h.script(arg)
-		case flagArgument.MatchString(previous) && !strings.HasPrefix(arg, "-") && !publicValue.MatchString(arg):
-			hidden[i] = h.hide(arg)
-		default: // the value of an assignment is the rest of its argument, even after a space
-			hidden[i] = h.script(h.matches(assignmentArgument, publicValue, h.text(arg)))
+// HideCommand replaces each argument that may have a secret, except for the name in NAME=VALUE.
+func (k Secrets) HideCommand(args []string) (shown []string) {
+	for i, private := range privateParts(args) {
+		public := strings.TrimSuffix(args[i], private)
+		name := secretFlag.FindString(public)
+		if shown = append(shown, name+k.Hide(public[len(name):])); private != "" {
+			shown[i] += Hidden
 		}
-		previous = arg
 	}
-	return hidden
+	return shown
+}
+
+// HideScript replaces a whole shell script if any of its fields may have a secret.
+func (k Secrets) HideScript(script string) string {
+	if strings.Join(privateParts(strings.Fields(script)), "") != "" {
+		return Hidden
+	}
+	return k.Hide(script)
+}
+
+// privateParts returns the end of each argument that must not be shown, or "".
+func privateParts(args []string) (parts []string) {
+	previous := ""
+	for _, arg := range args {
+		value, isSuspect := arg, suspiciousFlag.MatchString(previous)
+		if m := assignment.FindStringSubmatch(value); m != nil && !isSuspect {
+			value, isSuspect = m[2], privateName.MatchString(m[1])
+		}
+		isClassPath := classPath.MatchString(previous + " " + arg)
+		if isClassPath || harmlessValue.MatchString(value) || !isSuspect && plainValue.MatchString(value) {
+			value = ""
+		}
+		parts, previous = append(parts, value), arg
+	}
+	return parts
 }

@@ -1,6 +1,7 @@
 package textfmt
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -39,62 +40,80 @@ func TestHideKeepsOtherText(t *testing.T) {
 	}
 }
 
-func TestHideCommand(t *testing.T) {
-	known := NewSecrets("horse", "", "horse-7", "password", "long-horse")
+func TestHideCommandHidesKnownSecrets(t *testing.T) {
+	known := NewSecrets("horse", "", "horse-7", "password", "long-horse", "my-key-7")
 	for _, c := range [][2][]string{
-		{{"worker", "-login", "alice:horse-7", "-p", "horse", "horses"}, {"worker", "-login", "alice:[hidden]", "-p", "[hidden]", "horses"}},
+		{{"worker", "-login", "alice/horse-7", "-p", "horse", "horses"}, {"worker", "-login", "alice/[hidden]", "-p", "[hidden]", "horses"}},
 		{{"worker", "--db-password", "a b", "--token=c d", "-topic", "in"}, {"worker", "--db-password", "[hidden]", "--token=[hidden]", "-topic", "in"}},
 		{{"horse_worker.py", "--db-pass", "pw"}, {"horse_worker.py", "--db-pass", "[hidden]"}},
-		{{"mysql", "-plong-horse"}, {"mysql", "-p[hidden]"}},
-		{{"sh", "-c", "psql 'host=db passwd=pw'"}, {"sh", "-c", "psql 'host=db passwd=[hidden]'"}},
-		{{"psql", "--no-password", "-c", "select 1"}, {"psql", "--no-password", "-c", "select 1"}},
-		{{"env", "DB=postgres://app:pw@{proxy:db}/shop", "worker"}, {"env", "DB=postgres://app:[hidden]@{proxy:db}/shop", "worker"}},
-		{
-			{"sh", "-c", `a --token x --secret "y z" --api-key "$KEY"; b -token w; c`},
-			{"sh", "-c", `a --token [hidden] --secret "[hidden]" --api-key "$KEY"; b -token [hidden]; c`},
-		},
+		{{"mysql", "-plong-horse", "-pmy-key-7"}, {"mysql", "-p[hidden]", "-p[hidden]"}},
 	} {
 		require.Equal(t, c[1], known.HideCommand(c[0]))
-		require.Equal(t, c[1], known.HideCommand(c[1]))
 	}
+	require.Equal(t, "login [hidden]", known.HideScript("login horse"))
 }
 
-func TestHideCommandHidesWhatMayBeASecret(t *testing.T) {
-	for _, c := range [][2][]string{
-		{{"env", "AWS_SECRET_ACCESS_KEY=a/b+c", "worker"}, {"env", "AWS_SECRET_ACCESS_KEY=[hidden]", "worker"}},
-		{{"env", "SR_BASIC_AUTH_USER_INFO=id:a b", "GH_PAT=x", "PIN=42"}, {"env", "SR_BASIC_AUTH_USER_INFO=[hidden]", "GH_PAT=[hidden]", "PIN=[hidden]"}},
-		{{"env", "DB_PASSWORD=a b;c=d", `CONFIG={"sk": "a"}`, "SK=a{b}$C"}, {"env", "DB_PASSWORD=[hidden]", "CONFIG=[hidden]", "SK=[hidden]"}},
-		{{"docker", "run", "--env=STRIPE_SK=x", "-e", "DSN=y"}, {"docker", "run", "--env=STRIPE_SK=[hidden]", "-e", "DSN=[hidden]"}},
-		{{"java", "-Dbasic.auth.user.info=id:x", "-Dport=80"}, {"java", "-Dbasic.auth.user.info=[hidden]", "-Dport=80"}},
-		{{"worker", "-X", "sasl.jaas.config=M required a=b;"}, {"worker", "-X", "sasl.jaas.config=[hidden]"}},
-		{{"worker", "--secret-id", "x", "--credentials=y", "in"}, {"worker", "--secret-id", "[hidden]", "--credentials=[hidden]", "in"}},
-		{
-			{"bash", "-ec", `GH_PAT=x SK='a b' setup; export db_pw=y; worker --access-key-id z in`},
-			{"bash", "-ec", `GH_PAT=[hidden] SK='[hidden]' setup; export db_pw=[hidden]; worker --access-key-id [hidden] in`},
-		},
+func TestHideCommandShowsOnlyTheNameOfAValue(t *testing.T) {
+	for _, arg := range []string{
+		"AWS_SECRET_ACCESS_KEY=a/b+c", "SR_BASIC_AUTH_USER_INFO=id:a b", "GH_PAT=x", "PIN=42", "DB_PASSWORD=a b;c=d", "SK=a{b}$C", "SK=$X", "SK=a\nb",
+		`CONFIG={"servers":"{brokers}","password":"x"}`, "OPTS=servers={brokers},info=id:x", "SK={brokers},x", "URL=http://{proxy:api}/x",
+		"url=http://{brokers}/v1?key=x", "db=postgres://app:pw@{proxy:db}/shop", "db_pw=x", "--env=STRIPE_SK=x", "--credentials=x",
+		"-Dbasic.auth.user.info=x", "-DSTRIPE_SK=x", "sasl.jaas.config=M required a=b;",
 	} {
-		require.Equal(t, c[1], Secrets(nil).HideCommand(c[0]))
-		require.Equal(t, c[1], Secrets(nil).HideCommand(c[1]))
+		name, _, _ := strings.Cut(arg, "=")
+		require.Equal(t, []string{"env", name + "=[hidden]", "worker"}, Secrets(nil).HideCommand([]string{"env", arg, "worker"}))
 	}
 }
 
-func TestHideCommandKeepsWhatIsNoSecret(t *testing.T) {
+func TestHideCommandHidesAWholeArgument(t *testing.T) {
+	for _, c := range [][2]string{
+		{"--secret-id", "x"}, {"--token", "-x"}, {"--token", "a=b"}, {"--token", "x{run}"}, {"-cp", "SK x"},
+		{"-H", "Authorization: Bearer x"}, {"-H", "Bearer x"}, {"-u", "me:x"}, {"-u", "me:1234"}, {"-u", "me:a/b"},
+		{"-c", "psql 'host=db passwd=pw'"}, {"-c", "GH_PAT =x"}, {"in", "aKey7Q=="}, {"in", "aGVsbG8="}, {"in", `{"sk":"x"}`},
+		{"in", "https://hooks.example.com/x"}, {"in", "http://x@localhost"}, {"in", "http://localhost/?sig=x"}, {"in", "a\n"}, {"in", "\xff"},
+	} {
+		require.Equal(t, []string{c[0], Hidden, "out"}, Secrets(nil).HideCommand([]string{c[0], c[1], "out"}), c[1])
+	}
+}
+
+func TestHideCommandKeepsOrdinaryCommands(t *testing.T) {
 	for _, command := range [][]string{
-		{"env", "DATABASE_URL=postgres://{proxy:db}/shop{run}", "DEBUG=1", "EMPTY=", "python3", "keys.py", "--topic", "in", "--group=g"},
-		{"worker", "--tls-key", "{tls-dir}/client.key", "--keystore={tls-dir}/client.p12"},
-		{"sh", "-c", `N=$(psql -v ON_ERROR_STOP=1) PATH="$PATH:bin" GH_PAT=$PAT i=10 worker`},
+		{"python3", "worker.py", "--brokers", "{brokers}", "--topics", "in,größe", "--group=g-{run}", ""},
+		{"java", "-cp", "lib/*", "Worker.java"},
+		{"java", "-Djava.io.tmpdir={dir}", "-Dport=80", "-cp", "classes:lib/*", "shipping.Shipping"},
+		{"node", "worker.js", "http://{proxy:payments}/{run}", "jdbc:postgresql://localhost:{proxy:db:port}/shop", "127.0.0.1:9092"},
+		{"env", "BROKERS={brokers}", "DEBUG=1", "python3", "keys.py", "--topic", "in"},
+		{`C:\Users\RUNNER~1\worker.exe`, "--tls-key", "{tls-dir}/client.key", "--keystore={tls-dir}/client.p12"},
 	} {
 		require.Equal(t, command, Secrets(nil).HideCommand(command))
 	}
 }
 
-func TestKnownSecretsThatLookLikeNamesAreHiddenWhole(t *testing.T) {
-	known := NewSecrets("my-key-7", "aKey7Q==")
-	require.Equal(t, []string{"mysql", "[hidden]", "-p[hidden]"}, known.HideCommand([]string{"mysql", "aKey7Q==", "-pmy-key-7"}))
+func TestHideScript(t *testing.T) {
+	for _, script := range []string{
+		"a --token \\\n x", "a --token\\\n x", "a --token\tx", `CONF="{\"sk\":\"x\"}" a`, `B=pre"x" a`, `a -H "Authorization: Bearer x"`,
+		"a -u me:x", "GH_PAT=x a", "a;SK=x b", "export db_pw=x", "a --password= x", "psql postgres://app:x@db", "echo x | login", `a "--token" x`,
+	} {
+		require.Equal(t, Hidden, Secrets(nil).HideScript(script), script)
+	}
+	for _, script := range []string{"", "node payments.js reset", "psql -v ON_ERROR_STOP=1 \\\n -f reset.sql shop$FAKEKAFKA_RUN", "rm -f db/* && ./seed.sh"} {
+		require.Equal(t, script, Secrets(nil).HideScript(script))
+	}
 }
 
 func TestSecretsOfCommandsAreHiddenInOutput(t *testing.T) {
-	all := NewSecrets("horse").WithCommand([]string{"env", "GH_PAT=from-variable", "MODE=fast", "worker", "--auth", "from-flag"}).
-		WithScript("psql postgres://app:from-the-url@db")
-	require.Equal(t, "[hidden] [hidden] [hidden] [hidden] fast worker", all.Hide("horse from-variable from-flag from-the-url fast worker"))
+	all := NewSecrets(CommandSecrets([]string{
+		"env", "GH_PAT=from-variable", "MODE=fast", "PEM=first line\r\n  second line\n", "OPTS=s={brokers},id:after-brokers", `J={"sk":"in-json-a1"}`,
+		"sh", "-c", "SK='from-argument' worker", "--auth", "from-flag", "--topic", "orders-v1",
+	},
+		"psql postgres://app:from-the-url@db; a --token \\\n from-script -H 'Authorization: Bearer b34rer-token'",
+		`test -e invoices || echo "duplicate invoices: (something unexpected)"`, "node payments2.js",
+	)...)
+	for _, secret := range []string{
+		"from-variable", "first line", "second line", ",id:after-brokers", "in-json-a1", "from-argument", "from-flag", "from-the-url", "from-script", "b34rer-token",
+	} {
+		require.Equal(t, "<[hidden]>", all.Hide("<"+secret+">"))
+	}
+	const harmless = "fast worker orders-v1 duplicate invoices: (something unexpected) payments2.js"
+	require.Equal(t, harmless, all.Hide(harmless))
 }

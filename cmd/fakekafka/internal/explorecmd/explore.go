@@ -89,7 +89,7 @@ func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
 	if cluster.DataDir != "" {
 		c.Scenario.Options = append(c.Scenario.Options, fakekafka.DataDir(cluster.DataDir))
 	}
-	c.Secrets = f.shared.Secrets(cluster.Spec).WithCommand(c.Command).WithScript(c.Setup).WithScript(c.Check)
+	c.Secrets = f.secrets(cluster.Spec)
 	c.ReplayCommand = func(schedule string) []shell.Line { return f.replayCommand(os.Args[0], schedule, c.Secrets) }
 	c.Prepare, c.DivisibleInput = preparer(cluster, c.Scenario.Promises), cluster.Input.Divisible()
 	c.WriteTLSFiles = func(k *fakekafka.Cluster, dir string) (bool, error) {

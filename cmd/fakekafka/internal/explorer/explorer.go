@@ -75,7 +75,8 @@ type shared struct {
 
 	blindSpots blindSpots
 
-	learned atomic.Bool // the first run has passed
+	learned   atomic.Bool // the first run has passed
+	hasHidden atomic.Bool // a replay command lacks a value
 
 	mu       sync.Mutex
 	runs     map[int]*run // in progress, by number
@@ -118,15 +119,17 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 		err = aborted.error
 	}
 	// A replay and a search that has ended early may have omitted the runs that need a proxy.
-	if err == nil && ctx.Err() == nil && len(result.Failures) == 0 && len(scenario.Replay) == 0 {
+	if err == nil && ctx.Err() == nil && passed(result) && len(scenario.Replay) == 0 {
 		err = c.unusedProxy(result)
 	}
 	return result, err
 }
 
-// cannotRun hides secrets, because a misplaced quote makes the whole command the program's name.
+// passed reports whether a search has tried its core and found no failure.
+func passed(r *report.Report) bool { return len(r.Failures) == 0 && !r.Inconclusive && r.Passed > 0 }
+
 func (c *Config) cannotRun(err error) error {
-	return fmt.Errorf("cannot run the worker: %s", c.Secrets.HideScript(err.Error()))
+	return fmt.Errorf("cannot run the worker: %s", c.Secrets.Hide(program.StartError(err)))
 }
 
 func (c *Config) validate() error {

@@ -18,7 +18,8 @@ const (
 
 // lineWriter passes a child's output on as printable lines of limited length.
 type lineWriter struct {
-	emit func(line string)
+	secrets textfmt.Secrets
+	emit    func(line string)
 
 	mu     sync.Mutex
 	line   []byte
@@ -42,7 +43,8 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 func (w *lineWriter) flush() { _, _ = w.Write([]byte{'\n'}) }
 
 func (w *lineWriter) endLine() {
-	line := textfmt.LogLine(string(w.line))
+	// LogLine comes last, because it would cut a long secret, whose start would then stay.
+	line := textfmt.LogLine(w.secrets.Hide(textfmt.StripEscapes(string(w.line))))
 	w.line = w.line[:0]
 	if w.frames++; !strings.HasPrefix(line, "    at ") {
 		w.frames = 0

@@ -152,8 +152,8 @@ func (r *run) command(p *fakekafka.Process) *exec.Cmd {
 	cmd := program.Command(vars.expand(r.Command))
 	cmd.Env = vars.environ()
 	p.Cleanup(r.fixed.admit(p, &cmd.Env))
-	output := &lineWriter{emit: func(line string) {
-		line = p.Name() + ": " + r.Secrets.Hide(line)
+	output := &lineWriter{secrets: r.Secrets, emit: func(line string) {
+		line = p.Name() + ": " + line
 		r.output.add(line)
 		r.t.Log(line)
 		r.Log.Debug(line)

@@ -24,7 +24,7 @@ func (r *run) runShell(role, script string) error {
 	ctx, cancel := context.WithTimeout(r.ctx, r.WaitLimit)
 	defer cancel()
 	var output tail
-	lines := &lineWriter{emit: func(line string) { output.add(r.Secrets.Hide(line)) }}
+	lines := &lineWriter{secrets: r.Secrets, emit: output.add}
 	cmd := shellCommand(ctx, script)
 	cmd.Env = r.variables(nil, r.shellAddrs(), r.Proxies).environ()
 	defer r.fixed.admit(nil, &cmd.Env)()
