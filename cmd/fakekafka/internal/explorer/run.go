@@ -149,7 +149,13 @@ func (r *run) command(p *fakekafka.Process) *exec.Cmd {
 		}
 	}
 	vars := append(r.variables(p, p.Addrs(), proxies), variable{"instance", "FAKEKAFKA_INSTANCE", p.Name()})
-	cmd := program.Command(vars.expand(r.Command))
+	args := vars.expand(r.Command)
+	if _, err := program.LookPath(args[0]); err != nil { // the supervisor's error would show a secret in the name
+		err = r.cannotRun(err)
+		r.abort(abortError{err})
+		return &exec.Cmd{Err: err}
+	}
+	cmd := program.Command(args)
 	cmd.Env = vars.environ()
 	p.Cleanup(r.fixed.admit(p, &cmd.Env))
 	output := &lineWriter{secrets: r.Secrets, emit: func(line string) {

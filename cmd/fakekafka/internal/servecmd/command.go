@@ -16,7 +16,6 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Exit codes of "fakekafka run", as in a shell.
