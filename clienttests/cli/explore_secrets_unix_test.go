@@ -85,7 +85,7 @@ func TestExploreHidesWholeScriptsAndValues(t *testing.T) {
 		"--", "env", "OPTS=servers={brokers},info=id:" + secret, "PEM=-----BEGIN-----\n" + secret + "-line\n-----END-----",
 		"JWT=" + strings.Repeat(secret, 100), "AUDIT=audit-trail", "sh", "-c", script, os.Args[0], "-u", "me:" + secret,
 	}
-	stdout, stderr := ends(t, exploreCommand(t, flags, worker), 1, "-setup '[hidden]' -check '[hidden]'", "sh -c '[hidden]'", "writes to audit-trail")
+	stdout, stderr := ends(t, exploreCommand(t, flags, worker), 1, "-setup '[hidden]' -check '[hidden]'", "sh -c 'brokers=[hidden]'", "writes to audit-trail")
 	require.Equal(t, 1, strings.Count(stdout, "add its -replay flag to your own command"), stdout)
 	html, err := os.ReadFile(page)
 	require.NoError(t, err)
