@@ -79,6 +79,8 @@ func TestClientPropertiesKeepAHeartbeatIntervalThatLetsTheSessionExpire(t *testi
 		{"10000", "10000", "10000"},
 		{"44000", "", "100"},
 		{"3000", "1000", "100"}, // the test has shortened only the session
+		{"10000", "2000", "100"},
+		{"6000", "6000", "6000"},
 	} {
 		app := map[string]string{"group.id": "billing", "heartbeat.interval.ms": tc.interval}
 		if tc.session != "" {

@@ -125,7 +125,7 @@ func (p properties) setGroupTimers() {
 func (p properties) letsSessionExpire() bool {
 	interval, _ := strconv.Atoi(strings.TrimSpace(p["heartbeat.interval.ms"]))
 	session, _ := strconv.Atoi(strings.TrimSpace(cmp.Or(p["session.timeout.ms"], "45000")))
-	return interval >= max(session, minSessionMillis)
+	return session >= minSessionMillis && interval >= session
 }
 
 func (p properties) usesKIP848() bool {

@@ -102,6 +102,8 @@ func TestKeepsAHeartbeatIntervalThatLetsTheSessionExpire(t *testing.T) {
 		{10 * time.Second, 10 * time.Second, 10 * time.Second},
 		{29 * time.Second, 0, tick},
 		{0, time.Second, tick}, // the test has shortened only the session
+		{10 * time.Second, 2 * time.Second, tick},
+		{6 * time.Second, 6 * time.Second, 6 * time.Second},
 	} {
 		config := kafka.ReaderConfig{GroupID: "billing", HeartbeatInterval: c.interval, SessionTimeout: c.session}
 		kafkagotest.ConfigureReader(adaptertest.Fixed{ShortTimers: true}, "worker", &config)

@@ -29,7 +29,7 @@ func shortenHeartbeats(config *kafka.ReaderConfig, interval time.Duration) {
 			own += earlier.saved
 		}
 	}
-	if own >= max(cmp.Or(config.SessionTimeout, 30*time.Second), minSessionTimeout) {
+	if session := cmp.Or(config.SessionTimeout, 30*time.Second); session >= minSessionTimeout && own >= session {
 		config.HeartbeatInterval = own // the session expires, as in production
 		return
 	}

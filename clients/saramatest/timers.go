@@ -24,7 +24,7 @@ func shortenTimers(config *sarama.Config, c fakekafka.ClientConfig) {
 	consumer, group := &config.Consumer, &config.Consumer.Group
 
 	// sarama must still reject an interval that lets the session expire.
-	expires := group.Heartbeat.Interval >= max(group.Session.Timeout, minSessionTimeout)
+	expires := group.Session.Timeout >= minSessionTimeout && group.Heartbeat.Interval >= group.Session.Timeout
 	if saved := group.Heartbeat.Interval - tick; saved > 0 && !expires {
 		group.Heartbeat.Interval = tick
 		outlastOutages(config, saved)
