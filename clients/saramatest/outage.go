@@ -15,7 +15,8 @@ import (
 //
 // A member notices an outage at its next heartbeat. Its session ends, and the next call of Consume
 // fails once its metadata retries are used up. Without this, a shorter interval would shorten the
-// outage that a member survives.
+// outage that a member survives. BackoffFunc does not get the error, so any other failure of that
+// refresh has the same grace.
 //
 // sarama also calls BackoffFunc for final commits, OffsetFetch, claims, coordinator lookups and the
 // refreshes of every client that shares config. All those keep the application's backoff.
@@ -24,7 +25,7 @@ func outlastOutages(config *sarama.Config, saved time.Duration) {
 	grace := &outageGrace{length: saved, maxPause: config.Consumer.Group.Rebalance.Retry.Backoff + saved}
 	config.Metadata.Retry.BackoffFunc = func(retries, maxRetries int) time.Duration {
 		backoff := own(retries, maxRetries)
-		if retries != maxRetries-1 || !isDisconnectedMember(config) {
+		if retries != maxRetries-1 || !hasJoinedGroup(config) {
 			return backoff
 		}
 		left := grace.left(backoff)
@@ -68,20 +69,16 @@ func metadataBackoff(config *sarama.Config) func(retries, maxRetries int) time.D
 	return func(int, int) time.Duration { return config.Metadata.Retry.Backoff }
 }
 
-// isDisconnectedMember reports whether the client has joined a group and is connected to no broker.
-// sarama registers a broker's metrics for as long as its connection is open.
-func isDisconnectedMember(config *sarama.Config) bool {
-	if config.MetricRegistry == nil {
-		return false
+// hasJoinedGroup reports whether a client with this config has been a member of a group.
+func hasJoinedGroup(config *sarama.Config) (joined bool) {
+	if config.MetricRegistry != nil {
+		config.MetricRegistry.Each(func(name string, metric any) {
+			if syncs, ok := metric.(metrics.Counter); ok && strings.HasPrefix(name, "consumer-group-sync-total-") {
+				joined = joined || syncs.Count() > 0 || syncs == metrics.NilCounter{}
+			}
+		})
 	}
-	var hasJoined, isConnected bool
-	config.MetricRegistry.Each(func(name string, metric any) {
-		if syncs, ok := metric.(metrics.Counter); ok && strings.HasPrefix(name, "consumer-group-sync-total-") {
-			hasJoined = hasJoined || syncs.Count() > 0 || syncs == metrics.NilCounter{}
-		}
-		isConnected = isConnected || strings.HasPrefix(name, "requests-in-flight-for-broker-")
-	})
-	return hasJoined && !isConnected
+	return joined
 }
 
 // In a traceback, each call has two lines.
