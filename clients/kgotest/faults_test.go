@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
@@ -22,21 +21,14 @@ func TestFaults(t *testing.T) {
 	differences := []adaptertest.Difference{
 		{Name: "a producer gives up sooner on a topic that it has used", Scenarios: "^unknown topic/producer/"},
 	}
-	// From 1.22.5, a commit also outlasts the outage without the adapter.
-	if looksUpCoordinatorAfterDialError() && !kgotest.AtLeast1225() {
+	if !kgotest.AtLeast1225() { // later releases retry a heartbeat that cannot connect
 		differences = append(differences, adaptertest.Difference{
-			Name: "a commit outlasts a short outage", Scenarios: "^outage/busy member/(200ms|900ms|2s)$",
+			Name: "an early heartbeat ends the session", Scenarios: "^outage/(idle|busy) member/", Phase: true,
 		})
 	}
 	// After its linger, a producer asks for its ID even without a leader, and holds a mutex during the
 	// backoff. The wall clock's timers find the new leader within that backoff, and then need the mutex.
 	client().TestFaults(t, adaptertest.Matrix{Freezes: "^no leader/new producer/.*/wall$", Differences: differences})
-}
-
-// looksUpCoordinatorAfterDialError is false for v1.19, the oldest supported franz-go. The function
-// recognizes that version by a request that it lacks.
-func looksUpCoordinatorAfterDialError() bool {
-	return kversion.Stable().HasKey(int16(fk.DescribeShareGroupOffsets))
 }
 
 // The application's retry limits apply to a missing topic for as long as at the default timers.
@@ -101,7 +93,7 @@ func commit(ctx context.Context, cl *kgo.Client, group string, r *kgo.Record) er
 	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
 }
 
-// The dialer's grace for heartbeats must not save the commit in OnPartitionsRevoked.
+// The commit in OnPartitionsRevoked has a context of the client, as a heartbeat does.
 func TestFinalCommitInAnOutageEndsAsAtDefaults(t *testing.T) {
 	t.Parallel()
 	commits := func(opts ...fk.ClientOption) (ok bool) {
@@ -123,5 +115,24 @@ func TestFinalCommitInAnOutageEndsAsAtDefaults(t *testing.T) {
 	}
 	if short, own := commits(), commits(fk.KeepTimers()); short != own {
 		t.Errorf("committed with the adapter's timers: %v, with KeepTimers: %v", short, own)
+	}
+}
+
+// From 1.22.5, franz-go retries a commit that cannot connect.
+func TestCommitInAnOutageEndsAsAtDefaults(t *testing.T) {
+	t.Parallel()
+	for timers, opts := range map[string][]fk.ClientOption{"short": nil, "own": {fk.KeepTimers()}} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			k.Topic("orders").Produce(fk.V("a"))
+			cl := newClient(t, kgotest.Opts(k, "worker", opts...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+			fetches := cl.PollFetches(t.Context())
+			must(t, fetches.Err())
+			k.Broker(1).Stop()
+			time.AfterFunc(2*time.Second, func() { k.Broker(1).Start() })
+			if err := cl.CommitUncommittedOffsets(t.Context()); (err == nil) != kgotest.AtLeast1225() {
+				t.Errorf("with %s timers, the commit returned %v", timers, err)
+			}
+			time.Sleep(15 * time.Second)
+		}, fk.Topic("orders", 1))
 	}
 }

@@ -78,7 +78,52 @@ func TestSlowBroker(t *testing.T) { t.Parallel(); client().TestSlowBroker(t) }
 func TestBubble(t *testing.T)     { t.Parallel(); client().TestBubble(t) }
 
 // At its defaults, a member survives an outage that ends before its next heartbeat, at +6 s.
-func TestOutages(t *testing.T) { t.Parallel(); client().TestOutages(t, 900*time.Millisecond) }
+func TestOutages(t *testing.T) {
+	t.Parallel()
+	outage := 900 * time.Millisecond
+	if !kgotest.AtLeast1225() {
+		outage = 0 // see TestHeartbeatInAShortOutage
+	}
+	client().TestOutages(t, outage)
+}
+
+// Before 1.22.5, a heartbeat that cannot connect ends the session, whatever the interval.
+func TestHeartbeatInAShortOutage(t *testing.T) {
+	t.Parallel()
+	own := []fk.ClientOption{fk.KeepTimers()}
+	for name, c := range map[string]struct {
+		opts         []fk.ClientOption
+		phase        time.Duration // from a heartbeat to the outage
+		hasHeartbeat bool
+	}{
+		"short timers":                   {nil, time.Millisecond, true},
+		"own timers, before a heartbeat": {own, 2900 * time.Millisecond, true},
+		"own timers, after a heartbeat":  {own, time.Millisecond, false},
+	} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+			defer cancel()
+			ended := make(chan error, 1)
+			go func() { ended <- client().Consume(ctx, adaptertest.To(k, "worker", c.opts...), func(string) {}) }()
+			k.Requests(fk.Heartbeat).AwaitCount(t, 2) // the first one follows the join sooner
+			time.Sleep(c.phase)
+			k.Broker(1).Stop()
+			time.Sleep(900 * time.Millisecond)
+			k.Broker(1).Start()
+			err := <-ended
+			if _, isLost := errors.AsType[*kgo.ErrGroupSession](err); isLost != (c.hasHeartbeat && !kgotest.AtLeast1225()) {
+				t.Errorf("%s: the poll returned %v", name, err)
+			}
+		}, fk.Topic("orders", 1))
+	}
+}
+
+func TestOwnDialerReplacesTheAdaptersTLS(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.TLS(nil))
+	cl := newClient(t, kgotest.Opts(k, "a"), kgo.Dialer(k.TLSDialer(k.ClientConfig("a").TLS)))
+	must(t, cl.Ping(t.Context()))
+}
 
 func TestLongOutageIsReported(t *testing.T) {
 	t.Parallel()
