@@ -3,6 +3,7 @@
 package clienttests
 
 import (
+	"context"
 	"strings"
 	"sync"
 	"testing"
@@ -46,7 +47,9 @@ func TestFastForwardKeepsReconnectingClients(t *testing.T) {
 					g.MoveCoordinator(2)               // kafka-go knows only its bootstrap broker, which must keep running
 					k.Topic("orders").MoveLeader(0, 2) // otherwise franz-go has no reason to refresh its metadata
 					runWorker(t, k, kind.start)
-					g.AwaitFetching(t)
+					ctx, cancel := context.WithTimeout(t.Context(), limit) // all clients start at once
+					defer cancel()
+					require.NoError(t, g.Fetching(ctx))
 					require.Len(t, g.State().Members, 1)
 
 					fault(k, g.State().Members[0].ClientID)
