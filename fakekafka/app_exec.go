@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 	"github.com/fakekafka/fakekafka/internal/run/faketime"
+	"github.com/fakekafka/fakekafka/internal/run/gobuild"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -64,9 +65,6 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	}, invalid)
 }
 
-// startEnv lets Exec tell the variables of the shell from those of a test's Setenv.
-var startEnv = os.Environ()
-
 // addVariables adds to the environment of a command. The variables that the test has given to a Program
 // take precedence, and those that it has only inherited do not.
 func addVariables(cmd *exec.Cmd, variables []string) {
@@ -74,7 +72,7 @@ func addVariables(cmd *exec.Cmd, variables []string) {
 	if inherited := os.Environ(); builds.has(cmd) {
 		given = slices.DeleteFunc(slices.Clone(cmd.Env), func(v string) bool { return slices.Contains(inherited, v) })
 	}
-	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return core.DescribesBroker(v) && slices.Contains(startEnv, v) })
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return core.DescribesBroker(v) && gobuild.WasSetAtStart(v) })
 	for _, v := range variables {
 		prefix := v[:strings.Index(v, "=")+1]
 		if !slices.ContainsFunc(given, func(own string) bool { return strings.HasPrefix(own, prefix) }) {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 )
 
@@ -15,6 +16,9 @@ var (
 	startDir, _ = os.Getwd()
 	startEnv    = os.Environ()
 )
+
+// WasSetAtStart reports whether the test binary has inherited an entry of an environment, unlike one from Setenv.
+func WasSetAtStart(entry string) bool { return slices.Contains(startEnv, entry) }
 
 // Abs returns the absolute form of a path that is relative to the test's folder.
 func Abs(path string) string {
