@@ -62,6 +62,12 @@ func (f *Command) Run(ctx context.Context, out console.Output) int {
 	case result.Passed == 0:
 		out.Error("inconclusive: no schedule ran with all of its faults, so nothing was tested")
 		return exitInconclusive
+	case ctx.Err() != nil || len(config.Scenario.Replay) > 0: // they may have omitted the runs that need a proxy
+		return 0
+	}
+	if err := config.UnusedProxy(result); err != nil {
+		out.Error(err.Error())
+		return console.ExitUsage
 	}
 	return 0
 }

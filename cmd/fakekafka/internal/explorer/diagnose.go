@@ -99,10 +99,10 @@ func (r *run) missingOutput(groups []string) error {
 	return nil
 }
 
-// unusedProxy returns an error if a proxy had no step, so that the search has tested nothing about
+// UnusedProxy returns an error if a proxy had no step, so that the search has tested nothing about
 // its server. The run without faults cannot decide that, because a worker may call a server only after
 // an error, for example to park a record.
-func (c *Config) unusedProxy(result *report.Report) error {
+func (c *Config) UnusedProxy(result *report.Report) error {
 	calls := slices.Collect(maps.Keys(result.Calls))
 	for _, p := range c.Proxies {
 		if !slices.ContainsFunc(calls, func(name string) bool { return strings.HasPrefix(name, p.Name+" ") }) {

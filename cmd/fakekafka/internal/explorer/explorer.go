@@ -87,8 +87,8 @@ type shared struct {
 type abortError struct{ error }
 
 // Search runs the search until it is complete or ctx ends. The report is nil if the run without
-// faults did not pass. It can come with an error, if a later setup command failed or a proxy was
-// never used. When Search returns, no child process and no temporary file is left.
+// faults did not pass. It can come with an error, if a later setup command failed. When Search
+// returns, no child process and no temporary file is left.
 func Search(ctx context.Context, c Config) (*report.Report, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
@@ -118,15 +118,8 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	if aborted := new(abortError); errors.As(context.Cause(s.ctx), aborted) {
 		err = aborted.error
 	}
-	// A replay and a search that has ended early may have omitted the runs that need a proxy.
-	if err == nil && ctx.Err() == nil && passed(result) && len(scenario.Replay) == 0 {
-		err = c.unusedProxy(result)
-	}
 	return result, err
 }
-
-// passed reports whether a search has tried its core and found no failure.
-func passed(r *report.Report) bool { return len(r.Failures) == 0 && !r.Inconclusive && r.Passed > 0 }
 
 func (c *Config) cannotRun(err error) error {
 	return fmt.Errorf("cannot run the worker: %s", c.Secrets.Hide(program.StartError(err)))
