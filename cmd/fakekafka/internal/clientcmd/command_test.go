@@ -65,7 +65,7 @@ func TestTheDefaultAddressIsNeverUsedSilently(t *testing.T) {
 	_, _, err = first.run(t, "b", "produce t")
 	require.NoError(t, err)
 
-	first.env[urlVariable] = "http://" + second.addr
+	first.env["FAKEKAFKA_HTTP_URL"] = "http://" + second.addr
 	_, _, err = first.run(t, "c", "produce t")
 	require.NoError(t, err)
 	_, _, err = first.run(t, "d", "produce t -http "+port(first.addr))

@@ -14,12 +14,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// The variables that "fakekafka run" sets.
-const (
-	urlVariable       = core.URLVariable
-	tokenVariable     = core.TokenVariable
-	bootstrapVariable = "KAFKA_BOOTSTRAP_SERVERS"
-)
+// bootstrapVariable has the addresses that a Kafka client is given.
+const bootstrapVariable = "KAFKA_BOOTSTRAP_SERVERS"
 
 const addressAdvice = `pass the URL that it printed after "web page and HTTP API" to -http`
 
@@ -27,12 +23,12 @@ const addressAdvice = `pass the URL that it printed after "web page and HTTP API
 type target struct{ address, token string }
 
 func (t *target) register(fs *flag.FlagSet) {
-	fs.Func("http", "`URL`, address or port of the broker's web page and HTTP API (default $"+urlVariable+", or the default address)", func(value string) error {
+	fs.Func("http", "`URL`, address or port of the broker's web page and HTTP API (default $"+core.URLVariable+", or the default address)", func(value string) error {
 		t.address = value
 		_, _, err := parseAddress(value) // an empty value must not select another broker
 		return err
 	})
-	fs.StringVar(&t.token, "http-token", "", "`token` of the HTTP API (default: the one in the URL, or $"+tokenVariable+")")
+	fs.StringVar(&t.token, "http-token", "", "`token` of the HTTP API (default: the one in the URL, or $"+core.TokenVariable+")")
 }
 
 // parseAddress accepts a port, HOST:PORT, or the URL of the web page with or without its token.
@@ -57,19 +53,19 @@ func parseAddress(text string) (base, token string, err error) {
 
 // connect finds the HTTP API and checks that it belongs to the intended broker.
 func (t *target) connect(ctx context.Context, env Env) (*client, error) {
-	chosen := cmp.Or(t.address, env.Getenv(urlVariable))
+	chosen := cmp.Or(t.address, env.Getenv(core.URLVariable))
 	base, token, err := parseAddress(cmp.Or(chosen, env.DefaultAddr))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", urlVariable, err)
+		return nil, fmt.Errorf("%s: %w", core.URLVariable, err)
 	}
-	c := newClient(base, strings.TrimSpace(cmp.Or(t.token, token, env.Getenv(tokenVariable))))
+	c := newClient(base, strings.TrimSpace(cmp.Or(t.token, token, env.Getenv(core.TokenVariable))))
 	err = c.call(ctx, http.MethodGet, "cluster?for=page", nil, &c.cluster)
 	var dial *net.OpError
 	switch status := statusOf(err); {
 	case errors.As(err, &dial) && dial.Op == "dial":
 		return nil, fmt.Errorf("no fakekafka is running at %s (%w); start one, or if its page is elsewhere, %s", base, dial.Err, addressAdvice)
 	case status == http.StatusUnauthorized:
-		return nil, fmt.Errorf("the fakekafka at %s needs its HTTP token, and it is missing or wrong; %s, or set -http-token or %s", base, addressAdvice, tokenVariable)
+		return nil, fmt.Errorf("the fakekafka at %s needs its HTTP token, and it is missing or wrong; %s, or set -http-token or %s", base, addressAdvice, core.TokenVariable)
 	case status == http.StatusForbidden:
 		return nil, fmt.Errorf("%s: %w", base, err)
 	case err != nil || len(c.cluster.Brokers) == 0:

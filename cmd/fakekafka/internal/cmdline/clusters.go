@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 )
 
@@ -75,7 +76,7 @@ func (f *Flags) describe(mode Mode, log *slog.Logger) (server.Config, error) {
 	}
 	c := f.server
 	c.Spec, c.Log = f.spec, log
-	c.Page.Token = strings.TrimSpace(cmp.Or(c.Page.Token, os.Getenv(server.TokenVariable)))
+	c.Page.Token = strings.TrimSpace(cmp.Or(c.Page.Token, os.Getenv(core.TokenVariable)))
 	if mode == Run {
 		c.Page.Addr = cmp.Or(c.Page.Addr, FreePort)
 	}

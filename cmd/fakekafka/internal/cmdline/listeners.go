@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
@@ -79,7 +80,7 @@ func (f *Flags) Advertises() bool {
 
 func (f *Flags) registerPage(fs *flag.FlagSet) {
 	fs.Func("http", "`address` or port of the web page and the HTTP API, or off (default "+server.DefaultPageAddr+", or a free port if that is taken)", f.setPageAddr)
-	fs.StringVar(&f.server.Page.Token, "http-token", "", "`token` that the HTTP API requires (default $"+server.TokenVariable+"; generated if the address is not loopback or the broker requires authentication)")
+	fs.StringVar(&f.server.Page.Token, "http-token", "", "`token` that the HTTP API requires (default $"+core.TokenVariable+"; generated if the address is not loopback or the broker requires authentication)")
 }
 
 func (f *Flags) setPageAddr(value string) (err error) {

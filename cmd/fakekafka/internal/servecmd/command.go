@@ -13,7 +13,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/core/schemas"
 )
@@ -71,7 +70,7 @@ func (s *session) commandEnv() []string {
 	first := s.servers[0]
 	env := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(first.Cluster().Addrs(), ",")}
 	if first.Web != nil {
-		env = append(env, core.URLVariable+"="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
+		env = append(env, core.URLVariable+"="+first.Web.URL(), core.TokenVariable+"="+first.Web.Token())
 	}
 	if first.RegistryURL != nil {
 		env = append(env, schemas.URLVariable+"="+first.RegistryURL.String())

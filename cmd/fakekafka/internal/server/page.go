@@ -6,15 +6,11 @@ import (
 	"log/slog"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/web"
 )
 
-// The defaults of the web page and the HTTP API.
-const (
-	DefaultPageAddr = "127.0.0.1:9780"
-	TokenVariable   = core.TokenVariable
-)
+// DefaultPageAddr is the default address of the web page and the HTTP API.
+const DefaultPageAddr = "127.0.0.1:9780"
 
 // Page configures the web page and the HTTP API.
 type Page struct {
