@@ -43,10 +43,7 @@ func relayAt(ctx context.Context, brokers []string, onError reaction) error {
 		return err
 	}
 	defer cl.Close()
-	return pollLoop(ctx, onError, func() ([]*kgo.Record, error) {
-		fetches := cl.PollFetches(ctx)
-		return fetches.Records(), fetches.Err()
-	}, func(records []*kgo.Record) error {
+	return pollLoop(ctx, onError, pollOf(ctx, cl), func(records []*kgo.Record) error {
 		ctx := context.WithoutCancel(ctx)
 		for _, r := range records {
 			if err := cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Value: r.Value}).FirstErr(); err != nil {

@@ -55,6 +55,13 @@ func pollLoop[R any](ctx context.Context, onError reaction, poll func() ([]R, er
 	}
 }
 
+func pollOf(ctx context.Context, cl *kgo.Client) func() ([]*kgo.Record, error) {
+	return func() ([]*kgo.Record, error) {
+		fetches := cl.PollFetches(ctx)
+		return fetches.Records(), fetches.Err()
+	}
+}
+
 func franzPoller(onError reaction, handle handler, opts ...kgo.Opt) worker {
 	return func(ctx context.Context, p *fakekafka.Process) error {
 		own := append(kgotest.Opts(p, "worker"), wholeFirstFetch, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.DefaultProduceTopic("out"))
@@ -63,10 +70,7 @@ func franzPoller(onError reaction, handle handler, opts ...kgo.Opt) worker {
 			return err
 		}
 		defer cl.Close()
-		return pollLoop(ctx, onError, func() ([]*kgo.Record, error) {
-			fetches := cl.PollFetches(ctx)
-			return fetches.Records(), fetches.Err()
-		}, func(records []*kgo.Record) error {
+		return pollLoop(ctx, onError, pollOf(ctx, cl), func(records []*kgo.Record) error {
 			for _, r := range records {
 				if err := handle(p, cl, r); err != nil {
 					return err
