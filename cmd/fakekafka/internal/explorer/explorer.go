@@ -122,7 +122,7 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 }
 
 func (c *Config) cannotRun(err error) error {
-	return fmt.Errorf("cannot run the worker: %s", c.Secrets.Hide(program.StartError(err)))
+	return fmt.Errorf("cannot run the worker: %s", program.StartError(err, c.Secrets))
 }
 
 func (c *Config) validate() error {

@@ -31,7 +31,7 @@ func cannotRun(err error) (int, error) {
 	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
 		code = exitNotFound
 	}
-	return code, errors.New(program.StartError(err))
+	return code, errors.New(program.StartError(err, nil))
 }
 
 // runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
