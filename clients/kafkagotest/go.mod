@@ -5,7 +5,7 @@ go 1.27.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110123602-0d3e9ea970b7
+	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
 	github.com/klauspost/compress v1.21.1
 	github.com/segmentio/kafka-go v0.4.20
 	github.com/xdg-go/scram v1.4.1

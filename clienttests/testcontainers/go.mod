@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110123602-0d3e9ea970b7
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270110123602-0d3e9ea970b7
+	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270110132856-05db067e60ae
 	github.com/moby/moby/api v1.57.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0
