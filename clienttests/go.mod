@@ -9,11 +9,11 @@ require (
 	github.com/Shopify/sarama v1.37.2
 	github.com/bufbuild/protocompile v0.14.1
 	github.com/confluentinc/confluent-kafka-go/v2 v2.16.1
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/hamba/avro/v2 v2.31.0
 	github.com/onsi/ginkgo/v2 v2.40.4
 	github.com/rcrowley/go-metrics v0.0.0-20250401214520-65e299d6c5c9

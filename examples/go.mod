@@ -6,11 +6,11 @@ replace github.com/fakekafka/fakekafka => ../
 
 require (
 	github.com/IBM/sarama v1.63.0
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/realkafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/segmentio/kafka-go v0.4.51
 	github.com/stretchr/testify v1.12.1

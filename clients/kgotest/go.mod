@@ -5,7 +5,7 @@ go 1.27.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/klauspost/compress v1.21.1
 	github.com/twmb/franz-go v1.19.0
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3

@@ -6,7 +6,7 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/IBM/sarama v1.41.2
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/rcrowley/go-metrics v0.0.0-20250401214520-65e299d6c5c9
 	github.com/xdg-go/scram v1.4.1
 )

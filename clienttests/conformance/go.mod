@@ -8,8 +8,8 @@ replace github.com/fakekafka/fakekafka => ../../
 replace github.com/fakekafka/fakekafka/clients/kgotest => ../../clients/kgotest
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110134411-52dfa7df7e49
 	github.com/klauspost/compress v1.21.1
 	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/stretchr/testify v1.12.1

@@ -8,8 +8,8 @@ replace (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/testcontainers v0.0.0-20270110134411-52dfa7df7e49
 	github.com/moby/moby/api v1.57.1
 	github.com/stretchr/testify v1.12.1
 	github.com/testcontainers/testcontainers-go v0.45.0

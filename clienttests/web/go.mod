@@ -7,7 +7,7 @@ replace github.com/fakekafka/fakekafka => ../../
 require (
 	github.com/chromedp/cdproto v0.162.11
 	github.com/chromedp/chromedp v0.25.3
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/getkin/kin-openapi v0.154.0
 	github.com/stretchr/testify v1.12.1
 	github.com/tidwall/gjson v1.22.4

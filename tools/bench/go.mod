@@ -5,10 +5,10 @@ go 1.27.0
 require (
 	github.com/IBM/sarama v1.63.0
 	github.com/confluentinc/confluent-kafka-go/v2 v2.16.1
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110132856-05db067e60ae
-	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0-20270110134411-52dfa7df7e49
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0-20270110134411-52dfa7df7e49
 	github.com/segmentio/kafka-go v0.4.51
 	github.com/twmb/franz-go v1.22.6
 	github.com/twmb/franz-go/pkg/kadm v1.20.2

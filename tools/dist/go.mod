@@ -5,7 +5,7 @@ go 1.27.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270110132856-05db067e60ae
+	github.com/fakekafka/fakekafka v0.0.0-20270110134411-52dfa7df7e49
 	github.com/google/go-containerregistry v0.22.1
 	github.com/twmb/franz-go v1.22.6
 	github.com/twmb/franz-go/pkg/kadm v1.20.2
